@@ -214,6 +214,11 @@ export class Tree extends PlacementView {
     return this.#state.history.since(index);
   }
 
+  /** A number that changes when a copy of another cluster ends, and its history begins anew. */
+  get copyCount(): number {
+    return this.#state.history.copyCount;
+  }
+
   /** Whether a reader can resume from the given per-cluster positions. */
   outcomeAt(positions: ReadonlyMap<string, Position>): HistoryRead["outcome"] {
     return this.#state.history.outcomeAt(positions);

@@ -255,3 +255,24 @@ test("a watch leaves its group for a region that once did not mirror the zone", 
   await run(6_000);
   expect(events).toEqual(["created /z/in/n"]);
 });
+
+test("a watch that has lasted through a copy can resume right after it", async () => {
+  const { stage, done, run, link, at } = await staged({ consistency: "eventual" });
+  const watch = at(b).watch("/z", { recursive: true });
+  const events = eventsOf(watch);
+  await run(6_000);
+  const cursor = () => stage.group(b).leader?.tree.cursors().get(a)?.index ?? 0;
+  for (let round = 0; round < 3; round += 1) {
+    const before = cursor();
+    link(a, b, { cut: true });
+    for (let count = 0; count < 150; count += 1) await done(at(a).set(`/regions/${a}`, `${count}`));
+    // A restart loses the history before the last snapshot.
+    await stage.toggle(a, 0);
+    await stage.mend();
+    while (cursor() < before + 150) await run(20);
+    await run(50);
+    const resumed = eventsOf(at(b).watch("/z", { recursive: true, from: watch.token }));
+    await run(1_700);
+    expect([events, resumed]).toEqual([[], []]);
+  }
+});

@@ -223,6 +223,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #awaited: readonly Position[] = [];
   /** The destinations that have lacked the watch's history or zones since it last progressed. */
   #ruledOut: readonly (string | undefined)[] = [];
+  /** The working fallback that the watch has left, until it progresses elsewhere. */
+  #fallback: string | undefined;
   /** The next attempt after a refusal, and the return from a fallback. */
   #retry: Retry | undefined;
   #return: Retry | undefined;
@@ -425,6 +427,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     // The watch is not at its preferred destination, so retry that destination periodically.
     (this.#return ??= new Retry(this.#context.runtime, retries.revisit)).later(() => {
       this.#pipeline?.unsubscribe(this.#subscription);
+      this.#fallback = nameOf(this.#steps[this.#step]?.destination);
       this.#step = -1;
       this.#subscribe();
     });
@@ -529,15 +532,13 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #onRefused(error: MeridianError): void {
     if (this.#isOver) return;
-    if (error.code === "STALE" && !this.#isRunning && this.#awaited.length > 0) {
-      const request = { ...existsDraft(this.path), consistency: consistencyNumber("eventual") };
-      this.#pipeline?.noteBehind({ request, awaited: this.#awaited }, error);
-    }
+    if (error.code === "STALE") this.#noteBehind(error);
     this.#pipeline = undefined;
     this.#return?.cancel();
     const step = this.#steps[this.#step];
     const here = nameOf(step?.destination);
     const isLacking = this.#isAboutDestination(error);
+    if (isLacking && this.#fallBack()) return;
     if (isLacking && !this.#ruledOut.includes(here)) {
       this.#ruledOut = [...this.#ruledOut, here];
       void this.#context.learnZones().then(() => this.#resumeElsewhere(error));
@@ -545,6 +546,28 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       this.#retry ??= new Retry(this.#context.runtime);
       this.#retry.later(() => this.#subscribe(), error.retryAfterMs);
     } else this.#end(error);
+  }
+
+  /** Lets the client's other calls pass over a node that could not start the watch in time. */
+  #noteBehind(error: MeridianError): void {
+    if (this.#isRunning || this.#awaited.length === 0) return;
+    const request = { ...existsDraft(this.path), consistency: consistencyNumber("eventual") };
+    this.#pipeline?.noteBehind({ request, awaited: this.#awaited }, error);
+  }
+
+  /**
+   * Takes a return back, if the watch has just tried one. The preferred region may have made a new
+   * copy while it was away, and then lacks the history that the fallback still has.
+   */
+  #fallBack(): boolean {
+    const fallback = this.#fallback;
+    this.#fallback = undefined;
+    if (fallback === undefined || this.#isInCopy || !this.#renewSteps()) return this.#isOver;
+    const step = this.#steps.findIndex(({ destination }) => nameOf(destination) === fallback);
+    if (step === -1) return false;
+    this.#step = step - 1;
+    this.#subscribe();
+    return true;
   }
 
   /** Whether a refusal says what one destination lacks, which another may have. */
@@ -577,7 +600,9 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #noteProgress({ events, positions, error }: IWatchEvents): void {
     if (events.length > 0) this.#isInCopy ||= positions.length === 0;
     else if (positions.length > 0) this.#isInCopy = false;
-    if (this.#ruledOut.length > 0 && positions.length > 0 && !error) this.#ruledOut = [];
+    if (positions.length === 0 || error) return;
+    this.#fallback = undefined;
+    if (this.#ruledOut.length > 0) this.#ruledOut = [];
   }
 
   /** Tries the next destination. After the last one, it starts over after a pause. */

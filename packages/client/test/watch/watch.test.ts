@@ -404,6 +404,25 @@ test.each([
   expect(told).toEqual([isGone ? "COMPACTED" : "/global/n0"]);
 });
 
+test("a watch stays at its fallback while its own region lacks its position", async () => {
+  const { fleet, client } = await scene();
+  const watch = client.watch("/global", { recursive: true });
+  await fleet.runtime.until(watch.ready);
+  const own = fleet.select(({ place }) => place.cluster === "us-west");
+  let code: ErrorCode = ErrorCode.STALE;
+  for (const server of own) {
+    server.script = ({ watch: asked }) => asked && { error: { code } };
+    for (const stream of server.streams) stream.sink.break();
+  }
+  fleet.cluster("global").seed("/global/n0");
+  expect(await take(fleet, watch, 1)).toEqual(["/global/n0"]);
+  // The region is back, but has made a new copy, before which it has no history.
+  code = ErrorCode.COMPACTED;
+  await fleet.runtime.run(100_000);
+  fleet.cluster("global").seed("/global/n1");
+  expect(await take(fleet, watch, 1)).toEqual(["/global/n1"]);
+});
+
 test("events that came while the token stood still are marked when they come again", async () => {
   const { fleet, client } = await scene();
   const watch = client.watch("/global", { recursive: true });

@@ -82,6 +82,7 @@ export class SessionService implements StreamHost {
   readonly #watchers = new Set<LoneWatch>();
   /** Streams whose responses are held until the leader is reachable again. */
   readonly #awaitingLeader = new Set<SessionStream>();
+  #copyCount = 0;
   readonly #progress: ProgressRounds = new ProgressRounds(() => this.#allStreams());
   readonly #cancelSweeps: () => void;
   /** The access rules and zones under which the open watches were last checked. */
@@ -162,6 +163,7 @@ export class SessionService implements StreamHost {
     if (hasRules) this.#revoke();
     const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
     this.watches.onApplied(applied.transactions, tree, redirect);
+    if (tree.copyCount !== this.#copyCount) this.#tellCopied();
     if (hasZones) {
       this.member.onZones?.();
       this.#tellSealed();
@@ -414,6 +416,15 @@ export class SessionService implements StreamHost {
     }
     const progress = progressAtHandovers(this.member);
     if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
+  }
+
+  /** No watch can resume from before a copy, so those that have outlasted one get new positions. */
+  #tellCopied(): void {
+    const { tree } = this.member;
+    this.#copyCount = tree.copyCount;
+    if (this.watches.size === 0) return;
+    const progress = progressOf(tree, positionOf(this.member));
+    for (const stream of this.#allStreams()) stream.progress(progress);
   }
 
   #tellProgress(): void {

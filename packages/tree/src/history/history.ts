@@ -76,6 +76,8 @@ export class History {
   readonly #floors = new Map<string, Floor>();
   /** Clusters whose snapshot has been only partly received. */
   readonly #interrupted = new Set<string>();
+  /** The number of snapshots of other clusters that this process has seen completed. */
+  copyCount = 0;
 
   constructor(limits: HistoryLimits, archive?: PageArchive) {
     this.#limits = limits;
@@ -164,6 +166,7 @@ export class History {
   /** Records that a cluster's snapshot is complete. Its history continues after this position. */
   resume(position: Position): void {
     this.#interrupted.delete(position.cluster);
+    this.copyCount += 1;
     this.raise(position);
   }
 
