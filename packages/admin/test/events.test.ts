@@ -48,6 +48,21 @@ test("an election lasted as long as those saw who knew of it first", () => {
   expect(merged).toMatchObject({ fromMs: 100_200, toMs: 104_000, cause: "c became unreachable" });
 });
 
+test.each([
+  ["long after it", 100_200, 114_000, 0, ""],
+  ["just after a handover", 100_200, 100_700, 0, ""],
+  ["long after a silence", 102_000, 112_000, 0, ""],
+  ["that had ended before", 102_000, 90_000, 95_000, ""],
+  ["that the new leader finds after a silence", 102_000, 103_000, 0, "c became unreachable"],
+])("the cause of an election, given a loss %s", (_, electedMs, fromMs, toMs, cause) => {
+  const text = "b in eu became the leader of eu after c, term 4";
+  const merged = mergeEvents([
+    event({ key: "election/eu/3/", kind: "election", text, fromMs: 100_000, toMs: electedMs }),
+    event({ key: "node/c/", kind: "node", text: "c is not responding", fromMs, toMs }),
+  ]);
+  expect(merged.find(({ kind }) => kind === "election")?.cause).toBe(cause);
+});
+
 test("nodes that a region loses at once are one event", () => {
   const lost = { kind: "node", region: "eu", text: "x is not responding to its leader" };
   const nodes = ["a", "b", "c"].map((name, at) =>

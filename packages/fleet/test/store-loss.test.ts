@@ -98,7 +98,8 @@ test("the last full voter keeps all but the last writes, also without any mirror
 
 test.each([
   ["electionMs: 20000", 42_400],
-  ["tickMs: 100", 7_400],
+  // The tertiary has the longest timeout, and wins if it has the longer log.
+  ["tickMs: 100", 10_400],
   ["tickMs: 20, heartbeatMs: 60, electionMs: 400", 2_240],
 ])("the pause follows the timeouts of the file: %s", (timeouts, downtimeMs) => {
   const zones = printedZones(platformOf(`timeouts: { ${timeouts} }`), a);

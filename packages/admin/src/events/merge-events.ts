@@ -93,20 +93,32 @@ function elected(events: Chain): SeenEvent {
   return { ...events[0], text: `${members} members of ${cluster} have no leader` };
 }
 
+/** An election that lasts this long began with the old leader's silence. See `ElectionWatch`. */
+const silenceMsMin = 1_000;
+/** A new leader reports within this time which members do not respond to it. */
+const noticeMs = 5_000;
+
 /**
  * If an election has no known cause, attributes it to the loss of the previous leader, provided
- * that the loss was reported.
+ * that the loss is known to have come first.
  */
 function explained(events: readonly FleetEvent[]): readonly FleetEvent[] {
   const lost = events.filter(({ kind }) => kind === "node");
   return events.map((event) => {
     const before = / after (\S+), term/.exec(event.text)?.[1];
     if (event.cause !== "" || before === undefined) return event;
-    const why = lost.find(({ id, fromMs }) => {
-      return id.startsWith(`node/${before}/`) && Math.abs(fromMs - event.fromMs) < slackMs;
-    });
+    const why = lost.find((loss) => loss.id.startsWith(`node/${before}/`) && precedes(loss, event));
     return why === undefined ? event : { ...event, cause: `${before} became unreachable` };
   });
+}
+
+/**
+ * Whether a member was lost when an election ended. A later report shows that only if the member
+ * had fallen silent before: a leader may also hand over, and stop a moment later.
+ */
+function precedes(loss: FleetEvent, { fromMs, toMs = Infinity }: FleetEvent): boolean {
+  const wasSilent = toMs - fromMs >= silenceMsMin;
+  return loss.fromMs <= toMs + (wasSilent ? noticeMs : 0) && (loss.toMs ?? Infinity) >= fromMs;
 }
 
 /** Node failures in one region within this window count as simultaneous. */

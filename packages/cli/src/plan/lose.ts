@@ -77,12 +77,27 @@ function checkNames(kind: string, names: readonly string[], known: readonly stri
   throw usageError(`unknown ${kind} ${unknown}; expected one of ${known.join(", ")}`);
 }
 
-/** Converts a region loss for JSON output, which has `leaders` only if there are groups. */
-function jsonOf({ region, leader, leaders, zones, nodes, critical, clients }: ToldLoss): object {
+/**
+ * Converts a region loss for JSON output. That has `leaders` only if there are groups, and
+ * `possibleLeaders` only for those whose election is open.
+ */
+function jsonOf(loss: ToldLoss): object {
+  const { region, leader, leaders, possibleLeaders, zones, nodes, critical, clients } = loss;
+  const open = [...possibleLeaders].filter(([, regions]) => regions.length > 1);
+  const doubts = open.length > 0 && { possibleLeaders: Object.fromEntries(open) };
   const named = [...leaders].map(([group, at]) => [group, at ?? null] as const);
   const groups = named.length > 0 && { leaders: Object.fromEntries(named) };
   const told = zones.map(zoneLossJson);
-  return { region, zones: told, nodes, critical, ...groups, clients, leader: leader ?? null };
+  return {
+    region,
+    zones: told,
+    nodes,
+    critical,
+    ...groups,
+    ...doubts,
+    clients,
+    leader: leader ?? null,
+  };
 }
 
 type Row = RegionLoss["zones"][number] & { readonly region: string };
@@ -131,13 +146,15 @@ export function textOf(
 }
 
 function sentenceOf(loss: ToldLoss, hasGlobal: boolean): string {
-  const { region, leader, leaders, nodes, clients, critical } = loss;
-  const leads = hasGlobal ? `${leader ?? "no region"} leads and ` : "";
+  const { region, leaders, possibleLeaders, nodes, clients, critical } = loss;
+  const from = (group: string): string | undefined => possibleLeaders.get(group)?.join(" or ");
+  const leads = hasGlobal ? `${from("global") ?? "no region"} leads and ` : "";
   const left = `${nodes.after} of ${counted(nodes.all, "node")} remain`;
   const moved = clients ? ` to serve ${counted(clients, "additional SDK client")}` : "";
   const next = critical.join(" or ");
   const then = next === "" ? "" : `; losing ${next} as well would stop strict writes`;
-  const groups = [...leaders].map(([name, at]) => {
+  const groups = [...leaders.keys()].map((name) => {
+    const at = from(name);
     return ` Group ${name} ${at === undefined ? "has no leader" : `is led from ${at}`}.`;
   });
   return `Without ${region}, ${leads}${left}${moved}${then}.${groups.join("")}`;

@@ -25,10 +25,12 @@ export interface ZoneLoss {
 /** The effect of a region's loss on a platform. */
 export interface RegionLoss {
   readonly region: string;
-  /** Region of the global leader after the loss; undefined without a leader or a global tier. */
+  /** The likeliest region of the global leader; undefined without a leader or a global tier. */
   readonly leader: string | undefined;
   /** The same for each further group. */
   readonly leaders: ReadonlyMap<string, string | undefined>;
+  /** All regions that may lead after the loss, by group. The global tier is `global`. */
+  readonly possibleLeaders: ReadonlyMap<string, readonly string[]>;
   readonly zones: readonly ZoneLoss[];
   /** Number of nodes that are up, before and after the loss, and the number of all nodes. */
   readonly nodes: { readonly before: number; readonly after: number; readonly all: number };
@@ -61,6 +63,7 @@ export function loseRegion(
     return led.some((group) => !new Survivors(platform, [region, name], group).hasQuorum);
   });
   const leaders = new Map(groups.map((it) => [it, then.in(it).leader()]));
+  const possibleLeaders = new Map(led.map((it) => [it ?? "global", then.in(it).possibleLeaders()]));
   const zones = zonesOf(platform).flatMap(({ entry, of, zone }) => {
     if (prefixes?.some((prefix) => prefix === entry || prefix === zone.prefix) === false) return [];
     const loss = zoneLoss(zone, platform, now, then);
@@ -69,7 +72,15 @@ export function loseRegion(
     return isListed || loss.pauses.length > 0 || loss.downtime.kind === "unbounded" ? [loss] : [];
   });
   const counts = { before: now.nodes.length, after: then.nodes.length, all: nodes.length };
-  return { region, leader: then.leader(), leaders, zones, nodes: counts, critical };
+  return {
+    region,
+    leader: then.leader(),
+    leaders,
+    possibleLeaders,
+    zones,
+    nodes: counts,
+    critical,
+  };
 }
 
 function zoneLoss(

@@ -50,15 +50,26 @@ export class Survivors {
     return new Survivors(this.#platform, this.#lost, group);
   }
 
-  /** Predicts the leader's region. Voter groups campaign in rank order. */
+  /** The likeliest of `possibleLeaders`. */
   leader(): string | undefined {
-    if (!this.hasQuorum) return undefined;
+    return this.possibleLeaders()[0];
+  }
+
+  /**
+   * The regions that may lead, the likeliest first. Voter groups campaign in rank order, but one
+   * that lacks the old leader's last entries loses to one that has them.
+   */
+  possibleLeaders(): readonly string[] {
+    if (!this.hasQuorum) return [];
     const { leader, heldBy } = groupIn(this.#platform, this.#name);
     const candidates = this.#groups.flatMap(({ name, voters }) => {
       if (heldBy !== undefined && heldBy !== name) return [];
       return this.#candidatesAmong(voters).map(({ region }) => region);
     });
-    return candidates.find((region) => region === leader) ?? candidates[0];
+    const present = leader ?? this.#firstRegion(heldBy);
+    return present !== undefined && candidates.includes(present)
+      ? [present]
+      : [...new Set(candidates)];
   }
 
   /** Whether the group has a leader, or a command can give it one. */
@@ -79,7 +90,8 @@ export class Survivors {
     const sites = this.#groups.map(({ voters }) => {
       return before.nodes.filter(({ node }) => voters.includes(node));
     });
-    return { kind: "election", ms: failoverMs(sites, elected) };
+    const times = this.possibleLeaders().map((region) => failoverMs(sites, region));
+    return { kind: "election", ms: Math.max(...times) };
   }
 
   /** Estimates a strict zone's data loss. Only the regions in `replicate` copy a group's zone. */
@@ -129,6 +141,12 @@ export class Survivors {
     if (ages.length === 0) return { kind: "last", ms: undefined };
     // However close the mirror is, an unreplicated write can be lost with its region.
     return { kind: "last", ms: Math.max(1, Math.ceil(Math.min(...ages))) };
+  }
+
+  /** The region that leads while all is well. */
+  #firstRegion(heldBy: string | undefined): string | undefined {
+    const { voters = [] } = this.#groups.find(({ name }) => name === (heldBy ?? name)) ?? {};
+    return this.#platform.nodes.find(({ node }) => voters.includes(node))?.region;
   }
 
   /** The region of the first voter group that could be promoted to lead alone. */

@@ -3,9 +3,8 @@ import { loseRegion } from "@meridian/fleet/loss";
 import { type GroupPlan, Scene } from "@meridian/replica/harness";
 import type { GroupMemberOptions } from "@meridian/replica";
 import { expect, test } from "vitest";
-import { DoorNode, sites } from "../simulator/doors/door-node.ts";
-import { execute, znode } from "../simulator/doors/znode-work.ts";
-import { expectKnownIssue } from "./known-issue.ts";
+import { DoorNode, sites } from "./door-node.ts";
+import { execute, znode } from "./znode-work.ts";
 
 const regions = ["east", "europe", "central"];
 const east = "primary-1";
@@ -29,7 +28,7 @@ async function threeSites() {
   return { scene, tier, nodeAt };
 }
 
-test("`plan lose` names no other successor than the one that is elected", async () => {
+test("`plan lose` names each site that may be elected", async () => {
   const { scene, tier, nodeAt } = await threeSites();
   const nodes = sites.map((group, rank) => {
     const role = "global-voter";
@@ -44,9 +43,5 @@ test("`plan lose` names no other successor than the one that is elected", async 
   await scene.run(10_000);
   const elected = (await tier.led()).place.region;
   expect(elected).toBe("central");
-  const isMisleading = plan.leader !== undefined && plan.leader !== elected;
-  expectKnownIssue("`plan lose` can name the wrong successor", isMisleading, {
-    right: false,
-    wrong: true,
-  });
+  expect(plan.possibleLeaders.get("global")).toEqual(["europe", "central"]);
 });
