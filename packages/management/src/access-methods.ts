@@ -7,8 +7,18 @@ import {
   revokeAccess,
 } from "@meridian/admin";
 import type { ManagementHandlers } from "@meridian/transport";
-import { type AccessTable, isWithin, validatePath, type Verb, verbs } from "@meridian/tree";
 import {
+  type AccessTable,
+  faultOfIdentity,
+  isSuper,
+  isWithin,
+  lockoutByRules,
+  validatePath,
+  type Verb,
+  verbs,
+} from "@meridian/tree";
+import {
+  blocked,
   type Encodable,
   type IAccessPolicy,
   type IChangeAccessRequest,
@@ -35,18 +45,20 @@ export function accessMethods(
         throw new MeridianError("BAD_ARGUMENTS", "a grant needs a role, or a rule with verbs");
       }
       const tree = new CallerTree(context, caller, options);
-      return policyOf(await grantAccess(tree, grantOf(request), { force }));
+      return policyOf(await grantAccess(tree, grantOf(request), { force }).catch(blockLockout));
     },
     async revokeAccess(request, caller) {
       const { force, options } = request;
       const tree = new CallerTree(context, caller, options);
-      return policyOf(await revokeAccess(tree, grantOf(request), { force }));
+      return policyOf(await revokeAccess(tree, grantOf(request), { force }).catch(blockLockout));
     },
     async auditWrites({ paths, options }, caller) {
-      return policyOf(await auditWrites(new CallerTree(context, caller, options), paths));
+      const tree = new CallerTree(context, caller, options);
+      return policyOf(await auditWrites(tree, paths).catch(blockLockout));
     },
     async testAccess({ identities, verb, path, options }, caller) {
       checkPath(path);
+      identities.forEach(checkIdentity);
       const question = { identities, verb: verbOf(verb), path };
       const { by, ...verdict } = await judgeAccess(
         new CallerTree(context, caller, options),
@@ -88,6 +100,17 @@ function verbOf(text: string): Verb {
   const verb = verbs.find((it) => it === text);
   if (verb !== undefined) return verb;
   throw new MeridianError("BAD_ARGUMENTS", `unknown verb "${text}"; use ${verbs.join(", ")}`);
+}
+
+/** The tree calls a lockout a bad argument, but the request is well formed. */
+function blockLockout(error: unknown): never {
+  const isLockout = error instanceof MeridianError && error.description.includes(lockoutByRules);
+  throw isLockout ? blocked(error.description) : error;
+}
+
+function checkIdentity(identity: string): void {
+  const fault = isSuper([identity]) ? undefined : faultOfIdentity(identity);
+  if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
 }
 
 function checkPath(path: string): void {

@@ -1,6 +1,6 @@
 import { addressFor } from "@meridian/serving";
-import type { Referral } from "@meridian/transport";
-import type { AdminService } from "@meridian/wire";
+import { firstAnswer, type Referral } from "@meridian/transport";
+import { type AdminService, MeridianError } from "@meridian/wire";
 import type { AdminContext } from "./admin-context.ts";
 
 type Method = keyof typeof AdminService;
@@ -16,6 +16,9 @@ const holders: Servers = { name: "a member with data", roles: [...regional, "glo
 const members: Servers = { name: "a member of a cluster", roles: [...holders.roles, "witness"] };
 const voters: Servers = { name: "a voter of a group", roles: ["global-voter"] };
 const trees: Servers = { name: "a node with data", roles: [...holders.roles, "edge"] };
+
+/** Maximum number of nodes that one referral asks. */
+const askedMax = 8;
 
 /** Methods without an entry need only a tree, if anything. */
 const serversOf: Partial<Record<Method, Servers>> = {
@@ -46,21 +49,41 @@ const serversOf: Partial<Record<Method, Servers>> = {
 
 /**
  * Names a node that serves a method, if this node's role does not. It prefers the node's own
- * cluster, and then its region.
+ * cluster, and then its region, but names only a node that has just answered it.
  */
-export function referralFor(
+export async function referralFor(
   method: Method,
-  { self, topology }: Pick<AdminContext, "self" | "topology">,
-): Referral | undefined {
+  {
+    self,
+    topology,
+    clock,
+    channelTo,
+  }: Pick<AdminContext, "self" | "topology" | "clock" | "channelTo">,
+): Promise<Referral | undefined> {
   const { name, roles } = serversOf[method] ?? trees;
   if (roles.includes(self.role)) return undefined;
   const able = topology().filter(({ role }) => roles.includes(role));
-  const best =
-    able.find(({ cluster }) => cluster === self.cluster) ??
-    able.find(({ region }) => region === self.region) ??
-    able[0];
-  if (best === undefined)
+  if (able.length === 0)
     return { text: `it needs ${name}, and the platform has none`, address: "" };
-  const address = addressFor(best, self.region);
-  return { text: `call ${name}, such as ${best.node} at ${address}`, address };
+  const nearestFirst = new Set([
+    ...able.filter(({ cluster }) => cluster === self.cluster),
+    ...able.filter(({ region }) => region === self.region),
+    ...able,
+  ]);
+  const asked = [...nearestFirst].slice(0, askedMax);
+  const nodeAt = new Map(asked.map((it) => [addressFor(it, self.region), it.node]));
+  try {
+    const address = await firstAnswer(clock, [...nodeAt.keys()], async (at, deadlineMs) => {
+      await channelTo(at).status({ deadlineMs });
+      return at;
+    });
+    return { text: `call ${name}, such as ${nodeAt.get(address)} at ${address}`, address };
+  } catch (error) {
+    if (!(error instanceof MeridianError)) throw error;
+    const names = [...nodeAt.values()].join(", ");
+    return {
+      text: `it needs ${name}, and none of ${names} responds: ${error.description}`,
+      address: "",
+    };
+  }
 }

@@ -45,13 +45,15 @@ function targetOf(text: string): string {
   return (text.startsWith("serial:") ? serialTarget(text) : undefined) ?? text;
 }
 
-/** Explains why a revocation would lock a node out, or have no effect. */
+/** Explains why a revocation would lock its caller or a node out, or have no effect. */
 async function obstacleTo(
   target: string,
   { topology, self, serialAt }: TreeContext,
   caller: Caller,
   unchecked: string[],
 ): Promise<string | undefined> {
+  if (caller.identities?.includes(target) === true)
+    return `revoking ${target} would lock you out: ask another admin to revoke it`;
   const identity = parseIdentity(target);
   if (identity === undefined) {
     if (serialAt === undefined || serialTarget(target) === undefined) return undefined;

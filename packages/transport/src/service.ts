@@ -337,7 +337,7 @@ export interface AdminHandlers {
   /** Present on nodes that call other nodes. */
   readonly overview?: OverviewHandlers;
   /** Names a node that serves a method, if this node's role does not. */
-  readonly referral?: (method: keyof Admin) => Referral | undefined;
+  readonly referral?: (method: keyof Admin) => Promise<Referral | undefined>;
 }
 
 /** Where to call a method instead. */

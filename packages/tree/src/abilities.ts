@@ -26,6 +26,7 @@ export const abilities = [
   "adoption",
   "authorities",
   "backup-reports",
+  "bounded-sums",
   "branches",
   "conflicts",
   "groups",
@@ -118,6 +119,8 @@ export function readableBy(command: Command, lacking: Lacking): Command {
     return readableBy({ ...command, identity: undefined }, lacking);
   if (command.operation.kind === "provisional" && lacking.has("write-identities"))
     return withoutUnread({ ...command, hasMirroredParents: true }, lacking);
+  if (lacking.has("bounded-sums") && !command.hasUnboundedSums && hasDifferences(command.operation))
+    return readableBy({ ...command, hasUnboundedSums: true }, lacking);
   if (command.decided !== undefined && lacking.has("authorities")) {
     return withoutUnread({ ...command, decided: undefined }, lacking);
   }
@@ -125,6 +128,12 @@ export function readableBy(command: Command, lacking: Lacking): Command {
     return withoutUnread({ ...command, decided: { ...command.decided, versions: [] } }, lacking);
   }
   return withoutUnread(command, lacking);
+}
+
+/** Whether an operation applies a difference to a counter or a set. Only a multi can. */
+export function hasDifferences(operation: Operation): boolean {
+  if (operation.kind !== "multi") return false;
+  return operation.operations.some((part) => part.kind === "set" && part.base !== undefined);
 }
 
 function withoutUnreadFields(given: Command["operation"], lacking: Lacking) {

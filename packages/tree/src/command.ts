@@ -56,6 +56,11 @@ export interface Command {
    */
   readonly hasEarlierMerges?: boolean;
   /**
+   * For a multi that applies differences: whether a release without the `bounded-sums` ability
+   * wrote it, or must be able to apply it. If so, a counter may leave its range. Defaults to false.
+   */
+  readonly hasUnboundedSums?: boolean;
+  /**
    * For a provisional write: whether a release without the `write-identities` ability wrote it, or
    * must be able to apply it. If so, a znode has only the children that the mirror shows, and the
    * ancestors that the write creates stay absent until it settles. Defaults to false.

@@ -25,7 +25,14 @@ export { formerBackendsPath } from "./authority/former-backends.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";
-export { abilities, type Ability, type Lacking, lackingFor, readableBy } from "./abilities.ts";
+export {
+  abilities,
+  type Ability,
+  type Lacking,
+  hasDifferences,
+  lackingFor,
+  readableBy,
+} from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
 export {
   heapBytesOf as accessBytesOf,
@@ -66,6 +73,7 @@ export {
   type Settlement,
   settledMax,
 } from "./provisional/provisional-writes.ts";
+export { lockoutByRules } from "./access/access-check.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";
 export { parseQuotas, type Quota } from "./quotas/quota-table.ts";

@@ -234,16 +234,31 @@ test("a missing thing is NOT_FOUND, and a blocked one FAILED_PRECONDITION", asyn
     ["FAILED_PRECONDITION", "createStore", { store: { name: "s", protocol: "etcd" } }],
     ["FAILED_PRECONDITION", "revokeCertificate", { target: "meridian://shop/a/node/a-1" }],
     ["FAILED_PRECONDITION", "revokeCertificate", { target: `serial:${serialOf("a-1")}` }],
+    ["FAILED_PRECONDITION", "revokeCertificate", { target: "meridian://shop/any/admin/ann" }],
     ["ALREADY_EXISTS", "issueToken", { name: "ci" }],
     ["INVALID_ARGUMENT", "setQuota", { quota: { path: "/a" } }],
     ["INVALID_ARGUMENT", "grantAccess", { identity: "user:a", rule: { prefix: "/" } }],
     ["INVALID_ARGUMENT", "testAccess", { verb: "fly", path: "/" }],
+    ["INVALID_ARGUMENT", "testAccess", { identities: ["ann"], verb: "read", path: "/" }],
     ["INVALID_ARGUMENT", "listJournal", { after: "nonsense" }],
   ];
   for (const [wanted, ...call] of rows) {
     const { status, error } = await outcomeOf(platform.addressOf("b-1"), logins.admin, call);
     expect.soft(status, `${JSON.stringify(call)}: ${error?.message}`).toBe(wanted);
   }
+});
+
+test("a change of the rules that would lock its caller out is FAILED_PRECONDITION", async () => {
+  const identity = "user:ci";
+  await at("b-1")("grantAccess", { identity, rule: { prefix: "/meridian", verbs: ["admin"] } });
+  await until("the caller has the rule", 20_000, () => at("b-1", logins.bearer)("events", {}));
+  const call = ["revokeAccess", { identity }] as const;
+  const { status, error } = await outcomeOf(platform.addressOf("b-1"), logins.bearer, call);
+  expect([status, error?.message]).toEqual([
+    "FAILED_PRECONDITION",
+    expect.stringContaining("lock out"),
+  ]);
+  await at("b-1")("revokeAccess", { identity, rule: { prefix: "/meridian", verbs: ["admin"] } });
 });
 
 function serialOf(name: string): string {
@@ -277,14 +292,16 @@ test("an entity moves with its data, and a directory is listed in pages", async 
   expect([from, home?.home]).toEqual(["b", "a"]);
   expect((await admin.get(`${home?.dataPath}/profile/name`)).text).toBe("Ada");
   expect((await admin.children(`/regions/b/homes${directory}/ada`)).names).toEqual([]);
+  await admin.create(`${directory}/box`, "no entity");
   const options = { token: admin.token };
-  const first = await call("listHomes", { directory, limit: 2, options });
+  const first = await call("listHomes", { directory, limit: 3, options });
   const second = await call("listHomes", { directory, after: first.next, options });
   expect([first.homes.map(({ id }) => id), second.homes.map(({ id }) => id), second.next]).toEqual([
     ["ada", "bob"],
     ["cy"],
     "",
   ]);
+  expect(first.next).toBe("box");
   expect(first.mirrorAgeMs).toBeGreaterThan(0);
 });
 

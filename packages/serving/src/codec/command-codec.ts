@@ -2,6 +2,7 @@ import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
   exceedsFirstBounds,
+  hasDifferences,
   hasIpv6Address,
   type Lacking,
   type NodeOperation,
@@ -51,9 +52,19 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const call = callOf(command);
   const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
   const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
-  if (large || tracksParents || parsesIpv6 || (decided ?? call ?? identity) !== undefined) {
+  const boundsSums = operation.kind === "multi" && isBounded(command);
+  const isRare = large || tracksParents || parsesIpv6 || boundsSums;
+  if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const rare = { tracksConflicts, tracksParents, parsesIpv6, decided, call, identity };
+    const rare = {
+      tracksConflicts,
+      tracksParents,
+      parsesIpv6,
+      boundsSums,
+      decided,
+      call,
+      identity,
+    };
     return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
@@ -103,8 +114,15 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const identified = identity === undefined ? called : { ...called, identity };
   const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
   const command = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
+  const hasUnboundedSums =
+    operation.kind === "multi" && !message.boundsSums && hasDifferences(operation);
+  const summed = hasUnboundedSums ? { ...command, hasUnboundedSums } : command;
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
-  return hasFirstBounds ? { ...command, hasFirstBounds } : command;
+  return hasFirstBounds ? { ...summed, hasFirstBounds } : summed;
+}
+
+function isBounded({ hasUnboundedSums, operation }: Command): boolean {
+  return hasUnboundedSums !== true && hasDifferences(operation);
 }
 
 function callOf({ request, owner, operation }: Command): Encodable<IPlainCall> | undefined {

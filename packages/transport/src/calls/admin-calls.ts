@@ -24,9 +24,9 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
     const { path, responseStream } = AdminService[name];
     if (responseStream) return [];
     const call = served.get(path) ?? unserved(path);
-    const refer = (error: unknown): never => {
+    const refer = async (error: unknown): Promise<never> => {
       const isUnsupported = error instanceof MeridianError && error.code === "UNSUPPORTED";
-      const referral = isUnsupported ? handlers.referral?.(name) : undefined;
+      const referral = isUnsupported ? await handlers.referral?.(name) : undefined;
       if (!isUnsupported || referral === undefined) throw error;
       const description = `${error.description}: ${referral.text}`;
       throw new MeridianError("UNSUPPORTED", description, { hint: referral.address });

@@ -53,6 +53,9 @@ export function refuseWrite(
   return refuseByRules(rules, identities, verb, path);
 }
 
+/** How the description of a lockout by access rules begins. */
+export const lockoutByRules = "these access rules would lock out";
+
 /** Describes why a new table would lock its writer out, or returns undefined. */
 export function faultOfLockout(
   table: AccessTable,
@@ -63,7 +66,7 @@ export function faultOfLockout(
   const [writer = "anyone"] = identities;
   const who = identities.length === 0 ? "you, a caller without an identity" : identities.join(", ");
   return (
-    `these access rules would lock out ${who}: grant yourself admin on ${accessPath} first, ` +
+    `${lockoutByRules} ${who}: grant yourself admin on ${accessPath} first, ` +
     `for example with \`meridian access grant '${writer}' / --verbs all\`, or force the ` +
     "change"
   );

@@ -1,4 +1,4 @@
-import { mergeLate, shownValue, unfitData, unfitWrite } from "@meridian/merge";
+import { mergeLate, shownValue, unfitData, unfitWrite, wholeNumber } from "@meridian/merge";
 import {
   accessPath,
   isUncovered,
@@ -56,7 +56,10 @@ export interface Written {
 type Create = Extract<NodeOperation, { kind: "create" }>;
 
 /** The session and identities behind a write. */
-type Issuer = Pick<Command, "session" | "owner" | "identities" | "hasFirstBounds" | "parsesIpv6">;
+type Issuer = Pick<
+  Command,
+  "session" | "owner" | "identities" | "hasFirstBounds" | "hasUnboundedSums" | "parsesIpv6"
+>;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */
 /**
@@ -454,12 +457,11 @@ function set(
 ): Written | Failure {
   const { path } = node;
   const { writtenMs = Infinity, base } = operation;
-  const data = base === undefined ? operation.data : rebased(state, node, base, operation.data);
-  if (data === undefined) {
-    return {
-      code: "BAD_ARGUMENTS",
-      message: `${quote(path)} is not the counter or set that the write expects`,
-    };
+  let { data } = operation;
+  if (base !== undefined) {
+    const merged = rebased(state, issuer, node, base, data);
+    if ("code" in merged) return merged;
+    ({ data } = merged);
   }
   const { quotas } = state.nodes;
   const growth = data.byteLength - node.dataLength;
@@ -474,19 +476,25 @@ function set(
   return { path, stat: lastStat(draft) };
 }
 
-/**
- * Rebases a counter or set write that was based on older data onto the current value. Returns
- * undefined for other nodes.
- */
+/** Rebases a counter or set write that was based on older data onto the current value. */
 function rebased(
   state: State,
+  { hasUnboundedSums = false }: Issuer,
   node: Znode,
   base: Uint8Array,
   own: Uint8Array,
-): Uint8Array | undefined {
+): { readonly data: Uint8Array } | Failure {
   const { conflict } = state.zones.ownership(node.path).zone;
-  if (conflict !== "counter" && conflict !== "set") return undefined;
-  return mergeLate(conflict, { base, own, ownMs: 0, other: node.data, otherMs: 0 })?.data;
+  const late = { base, own, ownMs: 0, other: node.data, otherMs: 0 };
+  const merged =
+    conflict === "counter" || conflict === "set" ? mergeLate(conflict, late) : undefined;
+  if (merged === undefined) {
+    const message = `${quote(node.path)} is not the counter or set that the write expects`;
+    return { code: "BAD_ARGUMENTS", message };
+  }
+  if (conflict === "set" || hasUnboundedSums || wholeNumber(merged.data) !== undefined)
+    return merged;
+  return { code: "TOO_LARGE", message: "the sum is beyond the range of a counter" };
 }
 
 /** Sets a node in an eventual zone. */

@@ -51,6 +51,7 @@ export interface CommandOptions extends Pick<Command, "owner" | "request" | "ide
   readonly identities?: readonly string[];
   readonly hasFirstBounds?: boolean;
   readonly hasMirroredParents?: boolean;
+  readonly hasUnboundedSums?: boolean;
 }
 
 export interface CreateOptions extends CommandOptions {
@@ -96,6 +97,7 @@ export class Cluster {
       hasFirstBounds,
       hasEarlierMerges: this.hasEarlierMerges,
       hasMirroredParents: options.hasMirroredParents === true,
+      hasUnboundedSums: options.hasUnboundedSums === true,
     };
     const { owner, request, identity } = options;
     const named = { owner, request, ...(identity && { identity }) };

@@ -317,6 +317,11 @@ export interface ICommand {
    * their conditions.
    */
   readonly tracksConflicts: boolean;
+  /**
+   * Refuses a multi whose difference would take a counter out of its range, as in releases that
+   * have the `bounded-sums` ability.
+   */
+  readonly boundsSums: boolean;
   /** Set if the command exceeds the size limits of releases without `sizes`, which otherwise apply. */
   readonly large: boolean;
   /** Set if a backend committed the command's changes before the command reached the log. */
@@ -414,6 +419,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.tracksConflicts !== undefined && m.tracksConflicts !== false) {
     w.bool(64, m.tracksConflicts);
+  }
+  if (m.boundsSums !== undefined && m.boundsSums !== false) {
+    w.bool(1128, m.boundsSums);
   }
   if (m.large !== undefined && m.large !== false) {
     w.bool(72, m.large);
@@ -592,6 +600,7 @@ export function readCommand(r: Reader): ICommand {
   const identitiesValue: string[] = [];
   let asWholeValue = false;
   let tracksConflictsValue = false;
+  let boundsSumsValue = false;
   let largeValue = false;
   let decidedValue: IDecided | undefined;
   let callValue: IPlainCall | undefined;
@@ -624,6 +633,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 64:
         tracksConflictsValue = r.uint32() !== 0;
+        break;
+      case 1128:
+        boundsSumsValue = r.uint32() !== 0;
         break;
       case 72:
         largeValue = r.uint32() !== 0;
@@ -769,6 +781,7 @@ export function readCommand(r: Reader): ICommand {
       identities: identitiesValue,
       asWhole: asWholeValue,
       tracksConflicts: tracksConflictsValue,
+      boundsSums: boundsSumsValue,
       large: largeValue,
       decided: decidedValue,
       call: callValue,
@@ -787,6 +800,7 @@ export function readCommand(r: Reader): ICommand {
       identities: identitiesValue,
       asWhole: asWholeValue,
       tracksConflicts: tracksConflictsValue,
+      boundsSums: boundsSumsValue,
       large: largeValue,
       decided: decidedValue,
       call: callValue,
@@ -818,6 +832,7 @@ export function readCommand(r: Reader): ICommand {
     identities: identitiesValue,
     asWhole: asWholeValue,
     tracksConflicts: tracksConflictsValue,
+    boundsSums: boundsSumsValue,
     large: largeValue,
     decided: decidedValue,
     call: callValue,

@@ -2696,6 +2696,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 identities: { rule: "repeated", type: "string", id: 6 },
                 asWhole: { type: "bool", id: 7, protoName: "as_whole" },
                 tracksConflicts: { type: "bool", id: 8, protoName: "tracks_conflicts" },
+                boundsSums: { type: "bool", id: 141, protoName: "bounds_sums" },
                 large: { type: "bool", id: 9 },
                 decided: { type: "Decided", id: 60 },
                 call: { type: "PlainCall", id: 63 },

@@ -26,10 +26,17 @@ export interface Place {
 
 /** Parses a directory entry. */
 export function parseEntry(path: string, text: string): HomeEntry {
-  const entry = parseJson(text) as Partial<HomeEntry> | null | undefined;
-  if (typeof entry?.home === "string" && typeof entry.key === "string") return entry as HomeEntry;
+  const entry = entryIn(text);
+  if (entry !== undefined) return entry;
   const message = `${path} has no home entry: it was not created by homes()`;
   throw blocked(message, "UNSUPPORTED");
+}
+
+/** The entry in the text of a directory's child. Undefined if that znode is no entity. */
+export function entryIn(text: string): HomeEntry | undefined {
+  const entry = parseJson(text) as Partial<HomeEntry> | null | undefined;
+  const isEntry = typeof entry?.home === "string" && typeof entry.key === "string";
+  return isEntry ? (entry as HomeEntry) : undefined;
 }
 
 /** The paths of one copy of an entity's data. */

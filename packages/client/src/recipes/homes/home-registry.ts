@@ -5,7 +5,7 @@ import { deleteSubtree } from "../../operations/recursive-delete.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
-import { type HomeEntry, parseEntry, type Place, whereabouts } from "./home-entry.ts";
+import { entryIn, type HomeEntry, parseEntry, type Place, whereabouts } from "./home-entry.ts";
 import { checkMovable, transfer } from "./home-transfer.ts";
 import type { HomesContext } from "./homes-context.ts";
 
@@ -95,17 +95,18 @@ export class HomeRegistry {
     return this.#recordOf(id, place);
   }
 
-  /** Scans the directory in the nearest mirror. */
+  /** Scans the directory in the nearest mirror, and passes over znodes that are no entities. */
   async list({ home, ...how }: ListHomesOptions): Promise<HomePage> {
     if (home !== undefined) this.#checkRegion(home);
     const paging = { ...how, withData: true, consistency: "regional" } as const;
     const list = await this.#context.client.children(this.path, paging);
-    const all = readable(this.path, list).map(({ name, data }) => {
-      const text = Buffer.from(data ?? "").toString();
-      return this.#recordOf(name, parseEntry(`${this.path}/${name}`, text));
+    const all = readable(this.path, list).flatMap(({ name, data }) => {
+      const entry = entryIn(Buffer.from(data ?? "").toString());
+      return entry === undefined ? [] : [this.#recordOf(name, entry)];
     });
     const records = home === undefined ? all : all.filter((it) => it.home === home);
-    return { records, next: list.more ? all.at(-1)?.id : undefined, isMixed: list.isMixed };
+    const next = list.more ? list.children.at(-1)?.name : undefined;
+    return { records, next, isMixed: list.isMixed };
   }
 
   /** Reads an entity's entry strictly. */
