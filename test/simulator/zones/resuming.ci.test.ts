@@ -276,3 +276,22 @@ test("a watch that has lasted through a copy can resume right after it", async (
     expect([events, resumed]).toEqual([[], []]);
   }
 });
+
+test("a watch that was ahead of its node is not sent back to before a copy", async () => {
+  const { stage, done, run, link, at } = await staged({ consistency: "eventual" });
+  link(a, b, { cut: true });
+  for (let count = 0; count < 150; count += 1) await done(at(a).set(`/regions/${a}`, `${count}`));
+  const earlier = at(a).watch("/z", { recursive: true });
+  await run(6_000);
+  earlier.close();
+  const watch = at(b).watch("/z", { recursive: true, from: earlier.token });
+  const events = eventsOf(watch);
+  await stage.toggle(a, 0);
+  await stage.mend();
+  await run(20_000);
+  await done(at(b).create("/z/n"));
+  await run(50);
+  const resumed = eventsOf(at(b).watch("/z", { recursive: true, from: watch.token }));
+  await run(1_000);
+  expect([events, resumed]).toEqual([["created /z/n"], []]);
+});

@@ -423,6 +423,7 @@ export class SessionService implements StreamHost {
     const { tree } = this.member;
     this.#copyCount = tree.copyCount;
     if (this.watches.size === 0) return;
+    this.watches.onCopied(tree);
     const progress = progressOf(tree, positionOf(this.member));
     for (const stream of this.#allStreams()) stream.progress(progress);
   }

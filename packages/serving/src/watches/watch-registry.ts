@@ -121,6 +121,16 @@ export class WatchRegistry {
     return reached;
   }
 
+  /**
+   * Tells the watches that are ahead of this node how far a copy has brought it. A copy may end
+   * without a transaction, and their events would then keep sending them back to before it.
+   */
+  onCopied(tree: Tree): void {
+    const cursors = [...tree.cursors().values()];
+    for (const { watches } of [...this.#exact.values(), ...this.#recursive.values()].flat())
+      for (const { seen } of watches) seen?.reach(cursors);
+  }
+
   /** Notifies watches of a transaction that was just applied to the tree. */
   notify(transaction: Transaction, tree: Tree): void {
     if (this.#size === 0) return;
