@@ -52,7 +52,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const call = callOf(command);
   const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
   const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
-  const boundsSums = operation.kind === "multi" && isBounded(command);
+  const boundsSums = isBounded(command);
   const isRare = large || tracksParents || parsesIpv6 || boundsSums;
   if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };

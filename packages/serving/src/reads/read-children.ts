@@ -126,7 +126,7 @@ function readPage(
   if (stat === undefined) return noNode(path);
   const rules = rulesBelow(tree, reader, path);
   const isListed = filterOf(tree, reader, request, rules);
-  const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
+  const limit = limitOf(request);
   const children: Encodable<INode>[] = [];
   const above = tree.ownership(path);
   let { after } = request;
@@ -146,9 +146,13 @@ function readPage(
     }
     more = page.more || after !== (page.names.at(-1) ?? after);
   }
-  const isRecounted = rules !== undefined || isWholeUnion(tree, source, request, more);
-  const shown = isRecounted ? { ...stat, numChildren: children.length } : stat;
+  const isUnion = isWholeUnion(tree, source, request, more);
+  const shown = rules === undefined && !isUnion ? stat : { ...stat, numChildren: children.length };
   return { children: { children, stat: encodeStat(shown), more } };
+}
+
+function limitOf({ limit }: IChildren): number {
+  return Math.min(limit === 0 ? childrenMax : limit, childrenMax);
 }
 
 /** Whether a page has all children, also those that only other clusters have and count. */

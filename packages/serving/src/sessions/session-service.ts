@@ -163,7 +163,7 @@ export class SessionService implements StreamHost {
     if (hasRules) this.#revoke();
     const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
     this.watches.onApplied(applied.transactions, tree, redirect);
-    if (tree.copyCount !== this.#copyCount) this.#tellCopied();
+    this.#tellCopied();
     if (hasZones) {
       this.member.onZones?.();
       this.#tellSealed();
@@ -421,6 +421,7 @@ export class SessionService implements StreamHost {
   /** No watch can resume from before a copy, so those that have outlasted one get new positions. */
   #tellCopied(): void {
     const { tree } = this.member;
+    if (tree.copyCount === this.#copyCount) return;
     this.#copyCount = tree.copyCount;
     if (this.watches.size === 0) return;
     this.watches.onCopied(tree);
