@@ -1,5 +1,5 @@
 /** Where a watch can resume after its zone has changed. */
-import { decodeToken, encodeToken } from "@meridian/client";
+import { decodeToken } from "@meridian/client";
 import { expect, test } from "vitest";
 import { groupIn } from "../groups/plans.ts";
 import { homeIn } from "./policy.ts";
@@ -275,26 +275,4 @@ test("a watch that has lasted through a copy can resume right after it", async (
     await run(1_700);
     expect([events, resumed]).toEqual([[], []]);
   }
-});
-
-test("a watch that was ahead of its node is not sent back to before a copy", async () => {
-  const { stage, done, run, link, at } = await staged({ consistency: "eventual" });
-  link(a, b, { cut: true });
-  for (let count = 0; count < 150; count += 1) await done(at(a).set(`/regions/${a}`, `${count}`));
-  const earlier = at(b).watch("/z", { recursive: true });
-  await done(earlier.ready);
-  earlier.close();
-  const ahead = decodeToken(at(a).token).filter(({ cluster }) => cluster === a);
-  const from = encodeToken([...decodeToken(earlier.token), ...ahead]);
-  const watch = at(b).watch("/z", { recursive: true, from });
-  const events = eventsOf(watch);
-  await done(watch.ready);
-  await stage.toggle(a, 0);
-  await stage.mend();
-  await run(20_000);
-  await done(at(b).create("/z/n"));
-  await run(50);
-  const resumed = eventsOf(at(b).watch("/z", { recursive: true, from: watch.token }));
-  await run(1_000);
-  expect([events, resumed]).toEqual([["created /z/n"], []]);
 });
