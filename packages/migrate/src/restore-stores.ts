@@ -8,7 +8,7 @@ import type {
 } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
-import { isWithin, parentOf } from "@meridian/tree";
+import { isPrivate, isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
 import type { Unrestored } from "./restore-table.ts";
 import { homeToName, restoreStoreZone } from "./restore-store-zone.ts";
 import { refuseWiderResidency } from "./restore-zones.ts";
@@ -26,8 +26,16 @@ export interface RestoredStore {
 interface RunOptions extends ContentOptions {
   /** Number of restores since the backup, including this one. */
   readonly margins: number;
-  /** Makes content that of a store. With `create`, the store is new. */
-  readonly send: (name: string, content: Content, create?: KnownStore) => Promise<unknown>;
+  /** Makes content that of a store. With `creation`, the store is new. */
+  readonly send: (name: string, content: Content, creation?: Creation) => Promise<unknown>;
+  /** Keeps the servers from choosing the port of a store that they never had. */
+  readonly retire: (store: StoreRecord) => Promise<unknown>;
+}
+
+/** The options of `sendContent` for a new store. */
+interface Creation {
+  readonly create: KnownStore;
+  readonly prepare: () => Promise<void>;
 }
 
 interface RestoredStores extends Unrestored, Pick<RestoreResult, "refused"> {
@@ -41,6 +49,8 @@ export class StoreRestores {
   readonly #backup: BackupMoment;
   /** If the backup does not name its stores, its data counts as that of the present ones. */
   readonly #saved: readonly KnownStore[];
+  /** The saved records that have a port, which the programs of their stores may still dial. */
+  readonly #dialed: readonly StoreRecord[];
   readonly #byRoot: ReadonlyMap<string, KnownStore>;
   /** The stores below whose roots the backup has nodes. */
   readonly #met = new Set<KnownStore>();
@@ -52,10 +62,11 @@ export class StoreRestores {
     path: string,
     isOwn: (root: string) => boolean = () => true,
   ) {
-    const isChosen = ({ root }: KnownStore): boolean =>
+    const isChosen = ({ root }: StoreRecord): boolean =>
       isWithin(root, path) && isWithin(root, backup.manifest.path) && isOwn(root);
     this.#backup = backup;
     this.#saved = backup.stores?.filter(isChosen) ?? [];
+    this.#dialed = backup.table.filter((it) => it.port !== 0 && isChosen(it));
     this.#byRoot = new Map(
       [...present.filter(isChosen), ...this.#saved].map((it) => [it.root, it]),
     );
@@ -97,7 +108,19 @@ export class StoreRestores {
         refused.push({ path, reason: error.message + advice });
       }
     }
+    await this.#retirePorts(meridian, options).catch((error: unknown) => {
+      if (!(error instanceof MeridianError)) throw error;
+      const risk = "a new store may get the port of a former one, unless it names its --port";
+      refused.push({ path: storesPath, reason: `${risk}: ${error.message}` });
+    });
     return { stores, refused, unrestored };
+  }
+
+  async #retirePorts(meridian: Meridian, { retire }: RunOptions): Promise<void> {
+    if (this.#dialed.length === 0) return;
+    const { presentTable } = await import("@meridian/backup");
+    const known = new Set((await presentTable(meridian)).map(({ port }) => port));
+    for (const store of this.#dialed) if (!known.has(store.port)) await retire(store);
   }
 
   async #restore(
@@ -117,9 +140,13 @@ export class StoreRestores {
       content,
       present && (await contentOfStore(meridian, name, options)),
     );
-    if (present && !mayReplace(saved, present, difference)) throw anotherStore(name);
-    await refuseWiderResidency(meridian, saved, present?.root ?? root);
     const told = { name, difference, skipped: content.skipped, warnings: content.warnings };
+    if (present && !mayReplace(saved, present, difference)) {
+      // An earlier run of this restore may have created it.
+      if (isNothing(difference)) return { ...told, outcome: "unchanged" };
+      throw anotherStore(name);
+    }
+    await refuseWiderResidency(meridian, saved, present?.root ?? root);
     // A switch would end the store's sessions and watches for nothing.
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
     const losses = present ? await lossesOf(meridian, present, content) : [];
@@ -128,11 +155,29 @@ export class StoreRestores {
       await options.send(name, { ...content, warnings });
       return { ...told, outcome: "restored" };
     }
-    const home = await homeToName(meridian, saved);
-    await options.send(name, { ...content, warnings }, { ...saved, home });
-    await restoreStoreZone(meridian, saved);
+    await createSaved(meridian, { ...content, warnings }, options);
     return { ...told, outcome: "created" };
   }
+}
+
+/**
+ * The zone gets its policy before the commit, so that no interruption leaves a store without it. A
+ * policy that is refused does not keep the data from coming back.
+ */
+async function createSaved(
+  meridian: Meridian,
+  content: Awaited<ReturnType<BackupMoment["contentOf"]>>,
+  { send }: RunOptions,
+): Promise<void> {
+  const { store: saved, atMs } = content;
+  if (await wasClosedSince(meridian, saved, atMs)) throw unknownClients(saved);
+  const create = { ...saved, home: await homeToName(meridian, saved) };
+  let refusal: MeridianError | undefined;
+  const prepare = async (): Promise<void> => {
+    refusal = await restoreStoreZone(meridian, saved);
+  };
+  await send(saved.name, content, { create, prepare });
+  if (refusal !== undefined) throw refusal;
 }
 
 /** The stores that the caller's region knows. A caller that may not list them can restore none. */
@@ -160,6 +205,32 @@ export function anotherStore(name: string): InputError {
   );
 }
 
+/**
+ * Whether a store was open at the moment that is restored, and private when it was deleted. The
+ * platform no longer knows whom it allowed.
+ */
+export async function wasClosedSince(
+  meridian: Pick<Meridian, "get">,
+  saved: StoreRecord,
+  atMs: number,
+): Promise<boolean> {
+  if (isPrivate(saved)) return false;
+  const { presentTable } = await import("@meridian/backup");
+  return (await presentTable(meridian)).some(({ id, root, privateUntilMs }) => {
+    if (privateUntilMs === undefined) return false;
+    // A store gets another id if it is removed and brought back.
+    return id === saved.id || (root === saved.root && privateUntilMs >= atMs);
+  });
+}
+
+/** The refusal to create an open store from one that `wasClosedSince`. */
+export function unknownClients({ name }: StoreRecord): InputError {
+  return new InputError(
+    `store ${name} was open at that moment, but private when it was deleted: give ` +
+      "`meridian store create --from` its clients with --allow or --own-tls, or add --allow-all",
+  );
+}
+
 function refuseRemoved(store: KnownStore | undefined): void {
   if (store?.state !== "removed") return;
   const { name, protocol, root } = store;
@@ -167,14 +238,17 @@ function refuseRemoved(store: KnownStore | undefined): void {
   throw new InputError(`store ${name} is removed: run \`${command}\` first`);
 }
 
-/** A new platform creates the stores of its fleet file empty, before any restore. */
-function mayReplace(
+/**
+ * Whether a store may get a saved namesake's content. A new platform creates the stores of its
+ * fleet file empty, before any restore. Without `difference`, the store is taken to be empty.
+ */
+export function mayReplace(
   saved: KnownStore,
   present: KnownStore,
-  { changed, deleted }: Difference,
+  difference?: Difference,
 ): boolean {
   if (saved.platform === present.platform) return saved.id === present.id;
-  return changed.length + deleted.length === 0;
+  return difference === undefined || difference.changed.length + difference.deleted.length === 0;
 }
 
 function isNothing({ created, changed, deleted, ...others }: Difference): boolean {

@@ -12,6 +12,7 @@ import type { ReplicaOptions } from "./replica-options.ts";
 import type { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
 import { restoreTree } from "./snapshots/restore-tree.ts";
 import { type AppliedLog, SnapshotTaker } from "./snapshots/snapshot-taker.ts";
+import { isInlineUnder } from "./snapshots/value-balance.ts";
 import type { TracedEntries } from "./traced-entries.ts";
 import type { WriteQueue } from "./forwarding/write-queue.ts";
 import { TicketBook } from "./forwarding/ticket-book.ts";
@@ -140,7 +141,7 @@ export class Applier {
       for (const transaction of applied.transactions) changes += transaction.changes.length;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
-      queue.applied(command, applied);
+      queue.applied(command, applied, index);
     }
     invariant(index <= raft.commitIndex, "only committed entries are applied");
     raft.applied(index);
@@ -267,5 +268,9 @@ export class Applier {
     this.#stopped = true;
     this.#chores.stop();
     this.snapshots.stop();
+    const applied = this.#parts.raft.configurationAt(this.tree.appliedIndex);
+    // The next start may be that of an earlier release.
+    if (applied !== undefined && isInlineUnder(applied))
+      this.#options.storage.parkValuesAtClose((mark) => isInlineUnder(mark.configuration));
   }
 }

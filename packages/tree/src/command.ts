@@ -56,6 +56,11 @@ export interface Command {
    */
   readonly hasEarlierMerges?: boolean;
   /**
+   * For a multi that applies differences: whether a release without the `bounded-sums` ability
+   * wrote it, or must be able to apply it. If so, a counter may leave its range. Defaults to false.
+   */
+  readonly hasUnboundedSums?: boolean;
+  /**
    * For a provisional write: whether a release without the `write-identities` ability wrote it, or
    * must be able to apply it. If so, a znode has only the children that the mirror shows, and the
    * ancestors that the write creates stay absent until it settles. Defaults to false.
@@ -66,6 +71,12 @@ export interface Command {
    * commands to drop. The codec sets it if every member has `stepped-drops`. Defaults to false.
    */
   readonly dropsInSteps?: boolean;
+  /**
+   * Whether access control lists match the client's IPv6 address as a number, and so by network.
+   * Releases without the `ipv6-lists` ability match only its text. Encoding for the log sets this.
+   * Defaults to false.
+   */
+  readonly parsesIpv6?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
   /**

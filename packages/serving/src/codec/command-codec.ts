@@ -2,6 +2,8 @@ import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
   exceedsFirstBounds,
+  hasDifferences,
+  hasIpv6Address,
   type Lacking,
   type NodeOperation,
   type Operation,
@@ -51,9 +53,21 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const call = callOf(command);
   const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
   const dropsInSteps = writesZones(operation) && lacking?.has("stepped-drops") === false;
-  if (large || tracksParents || dropsInSteps || (decided ?? call ?? identity) !== undefined) {
+  const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
+  const boundsSums = isBounded(command);
+  const isRare = large || tracksParents || parsesIpv6 || boundsSums || dropsInSteps;
+  if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const rare = { tracksConflicts, tracksParents, dropsInSteps, decided, call, identity };
+    const rare = {
+      tracksConflicts,
+      tracksParents,
+      parsesIpv6,
+      boundsSums,
+      dropsInSteps,
+      decided,
+      call,
+      identity,
+    };
     return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
@@ -96,15 +110,23 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
   const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
   const marked = message.decided === undefined ? issued : { ...issued, decided: message.decided };
-  const merged = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
+  const parsed = message.parsesIpv6 ? { ...marked, parsesIpv6: true } : marked;
+  const merged = message.tracksConflicts ? parsed : { ...parsed, hasEarlierMerges: true };
   const called = message.call === undefined ? merged : withCall(merged, message.call);
   const { identity } = message;
   const identified = identity === undefined ? called : { ...called, identity };
   const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
   const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
   const command = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
+  const hasUnboundedSums =
+    operation.kind === "multi" && !message.boundsSums && hasDifferences(operation);
+  const summed = hasUnboundedSums ? { ...command, hasUnboundedSums } : command;
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
-  return hasFirstBounds ? { ...command, hasFirstBounds } : command;
+  return hasFirstBounds ? { ...summed, hasFirstBounds } : summed;
+}
+
+function isBounded({ hasUnboundedSums, operation }: Command): boolean {
+  return hasUnboundedSums !== true && hasDifferences(operation);
 }
 
 function callOf({ request, owner, operation }: Command): Encodable<IPlainCall> | undefined {

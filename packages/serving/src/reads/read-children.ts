@@ -126,7 +126,7 @@ function readPage(
   if (stat === undefined) return noNode(path);
   const rules = rulesBelow(tree, reader, path);
   const isListed = filterOf(tree, reader, request, rules);
-  const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
+  const limit = limitOf(request);
   const children: Encodable<INode>[] = [];
   const above = tree.ownership(path);
   let { after } = request;
@@ -146,8 +146,23 @@ function readPage(
     }
     more = page.more || after !== (page.names.at(-1) ?? after);
   }
-  const shown = rules === undefined ? stat : { ...stat, numChildren: children.length };
+  const isUnion = isWholeUnion(tree, source, request, more);
+  const shown = rules === undefined && !isUnion ? stat : { ...stat, numChildren: children.length };
   return { children: { children, stat: encodeStat(shown), more } };
+}
+
+function limitOf({ limit }: IChildren): number {
+  return Math.min(limit === 0 ? childrenMax : limit, childrenMax);
+}
+
+/** Whether a page has all children, also those that only other clusters have and count. */
+function isWholeUnion(
+  tree: Tree,
+  source: NameSource,
+  { after }: IChildren,
+  more: boolean,
+): boolean {
+  return source !== tree && after === "" && !more;
 }
 
 /** Tells which children a page has, unless it has all. No rules hide a part of a queue. */
@@ -194,7 +209,7 @@ function readChild(
   if (child === undefined) return unreadChild(name, cause);
   const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
-  const shown = withData ? { path: name, stat, data: tree.get(path)?.data } : { path: name, stat };
+  const shown = withData ? { path: name, stat, data: tree.read(path)?.data } : { path: name, stat };
   // Released SDKs skip a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
 }

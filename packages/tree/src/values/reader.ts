@@ -4,14 +4,15 @@ import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import type { StoredValue } from "../nodes/stored-value.ts";
+import { damagedData } from "../nodes/data-checksum.ts";
+import { type StoredValue, withStored } from "../nodes/stored-value.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { HistoryPart } from "../history/transaction-page.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
 import { hasValue, type Value, valueOf, withSecret } from "./value.ts";
-import { refuseStep, type ValueTarget } from "./value-access.ts";
+import { mayHideKeys, refuseStep, type ValueTarget } from "./value-access.ts";
 
 /** A child of a node. */
 export interface Listed {
@@ -23,9 +24,12 @@ export interface Listed {
 /** A key-value view of a tree. `ValueOperation` defines which nodes have a value. */
 export class ValueReader {
   readonly #state: State;
+  readonly #isChecked: boolean;
 
-  constructor(state: State) {
+  /** With `isChecked`, data that has changed in memory is unreadable. Commands do not check. */
+  constructor(state: State, isChecked: boolean = false) {
     this.#state = state;
+    this.#isChecked = isChecked;
   }
 
   /** The value of a path, or undefined if there is none. */
@@ -154,9 +158,16 @@ export class ValueReader {
     return this.#state.nodes.isGuardedAt(path);
   }
 
+  /** See `mayHideKeys`. */
+  mayHideKeys(root: string, range: KeyRange): boolean {
+    return mayHideKeys(this.#state, root, range);
+  }
+
   #valueOf(node: Znode): Value {
     const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
-    return session === undefined ? valueOf(node) : withSecret(valueOf(node), session.secret);
+    const isDamaged = this.#isChecked && !this.#state.nodes.digest.isIntact(node);
+    const value = isDamaged ? withStored(valueOf(node), damagedData(node)) : valueOf(node);
+    return session === undefined ? value : withSecret(value, session.secret);
   }
 }
 

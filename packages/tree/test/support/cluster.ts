@@ -52,6 +52,7 @@ export interface CommandOptions extends Pick<Command, "owner" | "request" | "ide
   readonly hasFirstBounds?: boolean;
   readonly hasMirroredParents?: boolean;
   readonly dropsInSteps?: boolean;
+  readonly hasUnboundedSums?: boolean;
 }
 
 export interface CreateOptions extends CommandOptions {
@@ -98,6 +99,7 @@ export class Cluster {
       hasEarlierMerges: this.hasEarlierMerges,
       hasMirroredParents: options.hasMirroredParents === true,
       dropsInSteps: options.dropsInSteps === true,
+      hasUnboundedSums: options.hasUnboundedSums === true,
     };
     const { owner, request, identity } = options;
     const named = { owner, request, ...(identity && { identity }) };

@@ -317,6 +317,11 @@ export interface ICommand {
    * their conditions.
    */
   readonly tracksConflicts: boolean;
+  /**
+   * Refuses a multi whose difference would take a counter out of its range, as in releases that
+   * have the `bounded-sums` ability.
+   */
+  readonly boundsSums: boolean;
   /** Set if the command exceeds the size limits of releases without `sizes`, which otherwise apply. */
   readonly large: boolean;
   /** Set if a backend committed the command's changes before the command reached the log. */
@@ -329,6 +334,8 @@ export interface ICommand {
   readonly tracksParents: boolean;
   /** For a zone table: the nodes of a moved store may be left for `Reap` commands to drop. */
   readonly dropsInSteps: boolean;
+  /** Access control lists match the issuer's IPv6 address as a number, and not only as text. */
+  readonly parsesIpv6: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -415,6 +422,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   if (m.tracksConflicts !== undefined && m.tracksConflicts !== false) {
     w.bool(64, m.tracksConflicts);
   }
+  if (m.boundsSums !== undefined && m.boundsSums !== false) {
+    w.bool(1128, m.boundsSums);
+  }
   if (m.large !== undefined && m.large !== false) {
     w.bool(72, m.large);
   }
@@ -438,6 +448,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.dropsInSteps !== undefined && m.dropsInSteps !== false) {
     w.bool(568, m.dropsInSteps);
+  }
+  if (m.parsesIpv6 !== undefined && m.parsesIpv6 !== false) {
+    w.bool(608, m.parsesIpv6);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -592,12 +605,14 @@ export function readCommand(r: Reader): ICommand {
   const identitiesValue: string[] = [];
   let asWholeValue = false;
   let tracksConflictsValue = false;
+  let boundsSumsValue = false;
   let largeValue = false;
   let decidedValue: IDecided | undefined;
   let callValue: IPlainCall | undefined;
   let identityValue: IWriteIdentity | undefined;
   let tracksParentsValue = false;
   let dropsInStepsValue = false;
+  let parsesIpv6Value = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -625,6 +640,9 @@ export function readCommand(r: Reader): ICommand {
       case 64:
         tracksConflictsValue = r.uint32() !== 0;
         break;
+      case 1128:
+        boundsSumsValue = r.uint32() !== 0;
+        break;
       case 72:
         largeValue = r.uint32() !== 0;
         break;
@@ -642,6 +660,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 568:
         dropsInStepsValue = r.uint32() !== 0;
+        break;
+      case 608:
+        parsesIpv6Value = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -769,12 +790,14 @@ export function readCommand(r: Reader): ICommand {
       identities: identitiesValue,
       asWhole: asWholeValue,
       tracksConflicts: tracksConflictsValue,
+      boundsSums: boundsSumsValue,
       large: largeValue,
       decided: decidedValue,
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
+      parsesIpv6: parsesIpv6Value,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -787,12 +810,14 @@ export function readCommand(r: Reader): ICommand {
       identities: identitiesValue,
       asWhole: asWholeValue,
       tracksConflicts: tracksConflictsValue,
+      boundsSums: boundsSumsValue,
       large: largeValue,
       decided: decidedValue,
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
+      parsesIpv6: parsesIpv6Value,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -818,12 +843,14 @@ export function readCommand(r: Reader): ICommand {
     identities: identitiesValue,
     asWhole: asWholeValue,
     tracksConflicts: tracksConflictsValue,
+    boundsSums: boundsSumsValue,
     large: largeValue,
     decided: decidedValue,
     call: callValue,
     identity: identityValue,
     tracksParents: tracksParentsValue,
     dropsInSteps: dropsInStepsValue,
+    parsesIpv6: parsesIpv6Value,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
