@@ -15,7 +15,7 @@ import type { StorageOptions } from "./options.ts";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
 import { ReferringPages } from "./pages/referring-pages.ts";
-import { copyLog } from "./recovery/log-copy.ts";
+import { copyLog, lastDispensable } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
 import { parkValues } from "./snapshot/parked-values.ts";
@@ -203,6 +203,8 @@ export class DurableStorage implements Storage {
       }
       const before = this.#log.extent;
       const snapshot = reset === undefined ? undefined : this.#snapshots.staged(reset);
+      // The open file of large entries could not be deleted with the log.
+      if (reset !== undefined) await this.#large.close();
       await this.#commit({ hardState, entries, snapshot, reset });
       if (reset !== undefined) this.#clearRecords(before);
     }, room);
@@ -277,21 +279,23 @@ export class DurableStorage implements Storage {
       if (snapshot && (refused !== undefined || !isNewest)) this.#snapshots.discard(snapshot);
       return refused;
     });
-    if (refusal !== undefined) {
-      throw new StorageError(refusal.code, reasonOf(refusal), { cause: refusal, retryable: true });
-    }
+    if (refusal !== undefined) throw retryable(refusal);
     await Promise.all(this.#deletions);
   }
 
-  compact(index: number): Promise<void> {
-    return this.#change(async () => {
+  async compact(index: number, erases: boolean = false): Promise<void> {
+    const refusal = await this.#change(async () => {
       const covered = this.#options.witness === true ? Infinity : this.#snapshots.index;
       const to = Math.min(index, covered, this.#log.lastIndex());
-      if (to < this.#log.firstIndex()) return;
+      if (to < this.#log.firstIndex()) return undefined;
+      // A file of large entries is deleted only whole, so the entries that stay must leave it.
+      if (erases && this.#large.hasFiles) return await this.#rewriteTable(undefined, to);
       const before = this.#log.extent;
       await this.#commit({ compactTo: to });
       this.#clearRecords(before);
+      return undefined;
     });
+    if (refusal !== undefined) throw retryable(refusal);
   }
 
   async admit(as: Pick<MemberRecord, "isJoiner"> = {}): Promise<void> {
@@ -456,16 +460,20 @@ export class DurableStorage implements Storage {
 
   /**
    * Replaces the table and the files of large entries with new ones. If the disk is full or a
-   * needed entry is damaged, nothing changes, and the error is returned.
+   * needed entry is damaged, nothing changes, and the error is returned. If `after` is given, the
+   * log keeps exactly the entries after it.
    */
-  async #rewriteTable(fresh: WrittenSnapshot | undefined): Promise<StorageError | undefined> {
+  async #rewriteTable(
+    fresh: WrittenSnapshot | undefined,
+    after?: number,
+  ): Promise<StorageError | undefined> {
     const snapshot = fresh ?? this.#snapshots.current;
     await Promise.all(this.#deletions);
     await this.#large.close();
     const next = await this.#medium.nextTable();
     let filled: { readonly log: StoredLog; readonly state: DurableState };
     try {
-      filled = await this.#fill(next.table, snapshot);
+      filled = await this.#fill(next.table, snapshot, after);
     } catch (error) {
       await next.abandon();
       if (!isDamage(error) && !(error instanceof StorageError && error.retryable)) throw error;
@@ -493,12 +501,13 @@ export class DurableStorage implements Storage {
   async #fill(
     table: Table,
     snapshot: SnapshotDescription | undefined,
+    after: number = lastDispensable(this.#log, snapshot?.mark.index ?? 0),
   ): Promise<{ readonly log: StoredLog; readonly state: DurableState }> {
     const described = snapshot && encodeDescription(snapshot, this.#options.codec);
     const stateWith = (extent: LogExtent): DurableState => {
       return this.#nextState(extent, undefined, described?.checksum);
     };
-    const log = await copyLog(this.#log, snapshot?.mark.index ?? 0, {
+    const log = await copyLog(this.#log, after, {
       table,
       large: this.#large,
       encode: (extent) => encodeState(stateWith(extent)),
@@ -675,4 +684,9 @@ function entryBytes(entries: readonly Entry[]): number {
 
 function closedError(): StorageError {
   return new StorageError("IO", "the storage is closed");
+}
+
+/** The error for a change that has left everything as it was. */
+function retryable(cause: StorageError): StorageError {
+  return new StorageError(cause.code, reasonOf(cause), { cause, retryable: true });
 }

@@ -155,9 +155,10 @@ export interface Storage {
   openSnapshot(): OpenSnapshot;
   /**
    * Drops entries up to and including `index`, but not beyond the current snapshot. A witness has
-   * no such limit.
+   * no such limit. With `erases`, the files of large entries keep no byte of them either.
+   * @throws {StorageError} with `erases`, a retryable error if the later entries cannot be copied.
    */
-  compact(index: number): Promise<void>;
+  compact(index: number, erases?: boolean): Promise<void>;
   /**
    * Reads everything back from the disk and checks it, in steps that the caller paces. Each step
    * yields the number of bytes that it read. The first finding becomes `damage` and ends the pass.

@@ -249,7 +249,7 @@ export class SnapshotTaker {
     const { storage } = this.#options;
     const wanted = this.#dispensable(storage.log.snapshot()?.index ?? 0);
     const limit = this.#limit(wanted, isFull ? undefined : applied);
-    if (limit >= wanted) void this.#run(() => storage.compact(Math.max(0, wanted)));
+    if (limit >= wanted) void this.#run(() => this.#compact(Math.max(0, wanted)));
   }
 
   /**
@@ -284,7 +284,7 @@ export class SnapshotTaker {
     const first = storage.log.firstIndex();
     const saved = storage.log.snapshot()?.index ?? 0;
     if (saved >= Math.max(first, residueIndex)) {
-      void this.#run(() => storage.compact(first <= residueIndex ? residueIndex : saved));
+      void this.#run(() => this.#compact(first <= residueIndex ? residueIndex : saved));
     } else if (appliedIndex > saved) this.#begin(applied);
   }
 
@@ -294,7 +294,7 @@ export class SnapshotTaker {
     const { storage } = this.#options;
     const first = storage.log.firstIndex();
     const saved = storage.log.snapshot()?.index ?? 0;
-    if (saved >= first) return void this.#run(() => storage.compact(saved));
+    if (saved >= first) return void this.#run(() => this.#compact(saved));
     const index = first <= this.leaderResidueIndex ? this.leaderResidueIndex : safeIndex;
     if (index < first || index > safeIndex || !this.#isStored(applied, index)) return;
     const configuration = applied.configurationAt(index);
@@ -311,7 +311,7 @@ export class SnapshotTaker {
     const limit = this.#limit(wanted, applied);
     const deletedBytes = this.#savedBytes - this.#tree().footprint.snapshotBytes;
     const freedBytes = Math.max(this.#entryBytes + deletedBytes, this.#balance.deadBytes);
-    if (limit >= storage.log.firstIndex()) void this.#run(() => storage.compact(limit));
+    if (limit >= storage.log.firstIndex()) void this.#run(() => this.#compact(limit));
     else if (freedBytes >= this.#reclaimedBytes() && this.#grown() > 0) this.#begin(applied);
     return this.#busy;
   }
@@ -450,7 +450,7 @@ export class SnapshotTaker {
     );
     const limit = this.#limit(this.#dispensable(index), applied);
     invariant(limit <= index, "the log keeps the entries after its snapshot");
-    await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
+    await this.#compact(Math.max(0, limit, this.#tree().residueIndex));
     log.info({ index, ms: Math.round(clock.nowMs() - startedAtMs) }, "snapshot taken");
   }
 
@@ -528,7 +528,11 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     if (term === undefined) return;
     await storage.saveSnapshot({ index, term, configuration }, noRecords());
-    await storage.compact(index);
+    await this.#compact(index);
+  }
+
+  #compact(index: number): Promise<void> {
+    return this.#options.storage.compact(index, this.holdsResidue);
   }
 
   async #run(work: () => Promise<void>): Promise<void> {

@@ -65,6 +65,11 @@ export class LargeData {
     return new LargeData(files, numbers.filter(Number.isSafeInteger), bytesMin, cipher);
   }
 
+  /** Whether any file is on the disk. */
+  get hasFiles(): boolean {
+    return this.#numbers.size > 0;
+  }
+
   /**
    * Allocates space for an entry's data and returns a reference to it, or undefined if the entry is
    * not large. The data must be written before anything else is placed.

@@ -16,16 +16,22 @@ export interface CopyTarget {
 const batchBytesMax = 1024 * 1024;
 
 /**
- * Copies a log into an empty table. Entries up to `snapshotIndex` are copied only if they are in
- * memory, so that damage among them does not matter. The log must not change meanwhile.
- * @throws {StorageError} CORRUPT or MISSING if a later entry is neither in memory nor intact.
+ * The index after which a repair copies the log. Entries up to `snapshotIndex` are copied only if
+ * they are in memory, so that damage among them does not matter.
+ */
+export function lastDispensable(log: StoredLog, snapshotIndex: number): number {
+  return Math.max(log.firstIndex() - 1, Math.min(snapshotIndex, log.cachedFrom - 1));
+}
+
+/**
+ * Copies the entries after `before` into an empty table. The log must not change meanwhile.
+ * @throws {StorageError} CORRUPT or MISSING if one is neither in memory nor intact.
  */
 export async function copyLog(
   log: StoredLog,
-  snapshotIndex: number,
+  before: number,
   { table, large, encode, checkRoom }: CopyTarget,
 ): Promise<StoredLog> {
-  const before = Math.max(log.firstIndex() - 1, Math.min(snapshotIndex, log.cachedFrom - 1));
   const extent = emptyExtent(log.extent.generation + 1, before, log.term(before) as number);
   const copy = new StoredLog(table, large, extent, 0);
   while (copy.lastIndex() < log.lastIndex()) {

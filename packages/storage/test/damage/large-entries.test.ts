@@ -69,3 +69,27 @@ async function fill(storage: Storage, bytes: number): Promise<void> {
   await storage.saveSnapshot(mark(2), records(["two"]));
   await storage.compact(2);
 }
+
+test.each(["a compaction that erases", "a leader's snapshot"])(
+  "%s leaves no data of the dropped entries in their file",
+  async (way) => {
+    const disk = new MemoryDisk();
+    const storage = await openMemoryStorage({ identity, codec, create: true, disk });
+    for (const index of [1, 2, 3]) await storage.write(append(index, index + 1, 1, large));
+    const isOwn = way.includes("erases");
+    if (isOwn) {
+      await storage.saveSnapshot(mark(2), records(["two"]));
+      await storage.compact(2, true);
+    } else {
+      await storage.stageSnapshot(mark(9), records(["nine"]));
+      await storage.write({ ...append(10, 11, 1, large), reset: mark(9) });
+    }
+    await storage.close();
+    expect(disk.find(Buffer.from("1:2;1:2;"))).toEqual([]);
+    const { log } = await openMemoryStorage({ identity, codec, disk });
+    const index = isOwn ? 3 : 10;
+    const wanted = append(index, index + 1, 1, large).entries[0]?.data ?? Buffer.of();
+    const [found] = log.entries(index, index + 1, 0);
+    expect([log.firstIndex(), Buffer.from(wanted).equals(found!.data)]).toEqual([index, true]);
+  },
+);
