@@ -6,6 +6,7 @@ import { heapBytesPerStored } from "./nodes/stored-value.ts";
 import type { SessionUse } from "./sessions/session-table.ts";
 import type { Incoming } from "./stores/incoming.ts";
 import type { ValueOperation } from "./values/operation.ts";
+import { compactionRecords } from "./values/versioned-roots.ts";
 
 /**
  * Estimates of a tree's memory and disk usage. They depend only on its content, so all members
@@ -103,6 +104,16 @@ function isOfLock(nodes: NodeStore, part: Operation | NodeOperation | ValueOpera
   return (owner ?? 0) !== 0;
 }
 
+/** Whether a part writes one of the small records of a compaction, which frees space. */
+function isOfCompaction(
+  nodes: NodeStore,
+  part: Operation | NodeOperation | ValueOperation,
+): boolean {
+  if (part.kind !== "put" || (part.data?.byteLength ?? 0) > lockBytesMax) return false;
+  const root = nodes.versioned.rootOf(part.path);
+  return compactionRecords.some((name) => part.path === `${root}/${name}`);
+}
+
 function growthOf(
   nodes: NodeStore,
   parts: readonly (Operation | NodeOperation | ValueOperation)[],
@@ -113,6 +124,7 @@ function growthOf(
   for (const part of parts) {
     if (!("path" in part) || part.path.startsWith(`${tablesPath}/`)) continue;
     const { path } = part;
+    if (isOfCompaction(nodes, part)) continue;
     const before = sizes.get(path) ?? sizeOf(path, nodes.get(path)?.dataLength);
     const isNew = part.kind === "create" && part.mode.endsWith("sequential");
     const after = sizeAfter(part, isNew ? 0 : before);

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { lackingFor, order, type ValueOperation, type ValueTest } from "../../src/index.ts";
+import {
+  lackingFor,
+  order,
+  storeMark,
+  type ValueOperation,
+  type ValueTest,
+} from "../../src/index.ts";
 import { bytes } from "../support/bytes.ts";
 import { Cluster, codeOf, create } from "../support/cluster.ts";
 
@@ -67,6 +73,16 @@ test("what one branch deletes does not hide that the other grows the tree", () =
     cluster.tree.isGrowth({ kind: "values", operations });
   expect(grows(branch([put("/a")], [clear("/a")]))).toBe(true);
   expect(grows(branch([clear("/a")], []))).toBe(false);
+});
+
+test("a store's compaction is no growth, so a full disk does not refuse it", () => {
+  const cluster = new Cluster("global");
+  cluster.create(`${root}/${storeMark}`, "", { parents: true });
+  const grows = (...operations: ValueOperation[]) =>
+    cluster.tree.isGrowth({ kind: "values", operations });
+  expect(grows(put("/%!compacted", "7"), put("/%!compacted-at", "9 8 0"))).toBe(false);
+  expect(grows(put("/%!compacted", "7".repeat(2_000)))).toBe(true);
+  expect(grows(put("/below/%!compacted", "7"))).toBe(true);
 });
 
 test("access rules judge the steps that apply, and only a node may skip them", () => {
