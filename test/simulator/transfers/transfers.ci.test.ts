@@ -39,6 +39,26 @@ test.each(Object.entries(faults))("wherever %s, the member ends up whole", async
   expect(steps).toBeGreaterThan(10);
 });
 
+test("a leader that has lost a value hands over soon, also after a failed try", async () => {
+  const stage = await Stage.start(5, 300_000);
+  const { group, scene, receiver, sender } = stage;
+  await stage.recover();
+  const third = group.names.find((it) => it !== sender && it !== receiver) ?? "";
+  const { replica } = group.member(sender);
+  const transfer = replica.transferLeadership.bind(replica);
+  replica.transferLeadership = (to) => {
+    replica.transferLeadership = transfer;
+    group.crash(to);
+    return transfer(to);
+  };
+  group.disk(sender)?.flipBit(() => 0.5, ["values"]);
+  const { listed } = group.life(sender).storage.values;
+  expect(() => listed.map((it) => it.read(Buffer.alloc(it.byteLength)))).toThrow("damaged");
+  const hasMoved = () => [receiver, third].includes(group.leader?.place.node ?? "");
+  await scene.until("another member leads", hasMoved, 10_000);
+  expect(group.members).toHaveLength(2);
+});
+
 test("an interrupted transfer resumes, even after a newer snapshot", async () => {
   const stage = await Stage.start(40, 300_000);
   const { group, scene, receiver } = stage;

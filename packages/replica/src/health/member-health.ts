@@ -38,6 +38,8 @@ const poorLeader: readonly string[] = [
 const better = { disk: "a faster disk", site: "a faster site", value: "all its values" };
 /** Bounds of the pause between a member's handovers for slowness. */
 const rests = { minMs: 60_000, maxMs: 3_600_000, growth: 2 };
+/** The pause after a failed handover of a leader that has lost a value. */
+const retryMs = 5_000;
 /** The space of deleted files shows within this time. */
 const crowdedMs = 2_000;
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
@@ -198,6 +200,11 @@ export class MemberHealth {
     const hasTried = await handOver([...this.poorLeaders, ...neighbours]);
     this.#isHandingOver = false;
     if (!hasTried) return;
+    // The chosen voter may be the one that has just died, and needs its rebuild.
+    if (cause === "value" && this.#replica.isLeader) {
+      this.#restUntilMs = nowMs + retryMs;
+      return;
+    }
     // The links may be too poor for a transfer. The other sites then elect among themselves.
     if (cause === "site" && this.site.finding !== undefined) this.#replica.stepDown();
     if (nowMs - this.#restUntilMs >= rests.maxMs) this.#rests.reset();
