@@ -43,7 +43,7 @@ export {
   permission,
   permits,
 } from "./nodes/access-list.ts";
-export { hasIpv6Address } from "./nodes/ip-networks.ts";
+export { hasIpv6Address } from "./access/ip-networks.ts";
 export { nullData, parseJson } from "@meridian/merge";
 export { type Change, type Position, skipsWrites, type Stamp, type Transaction } from "./change.ts";
 export { skippedPaths } from "./remote/skipped-writes.ts";

@@ -44,6 +44,7 @@ const pool = new BytePool();
 /**
  * Encodes a command for the log, in a form readable by members that lack the features in `lacking`.
  */
+// oxlint-disable-next-line complexity -- every write passes here, so each test saves it a call
 export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;

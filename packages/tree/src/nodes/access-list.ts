@@ -1,4 +1,9 @@
-import { ipv6AddressesOf, type Ipv6Network, isInIpv6Network, isInNetwork } from "./ip-networks.ts";
+import {
+  ipv6AddressesOf,
+  type Ipv6Network,
+  isInIpv6Network,
+  isInNetwork,
+} from "../access/ip-networks.ts";
 
 /**
  * Permissions of an access control list, as bit flags: read data and names, write data, create and
