@@ -44,7 +44,6 @@ const pool = new BytePool();
 /**
  * Encodes a command for the log, in a form readable by members that lack the features in `lacking`.
  */
-// oxlint-disable-next-line complexity -- every write passes here, so each test saves it a call
 export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
@@ -56,7 +55,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const dropsInSteps = writesZones(operation) && lacking?.has("stepped-drops") === false;
   const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
   const boundsSums = isBounded(command);
-  const isRare = large || tracksParents || parsesIpv6 || boundsSums || dropsInSteps;
+  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps].includes(true);
   if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     const rare = {
