@@ -88,7 +88,7 @@ test("a write does not overtake one that met the seal in the log", () => {
   const { offered, codes, write } = scene();
   write(1, "/z/a");
   const error = { code: ErrorCode.MOVED };
-  offered[0]?.done({ kind: "applied", response: { error } });
+  offered[0]?.done({ kind: "applied", applied: {}, response: { error } });
   write(2, "/z/b");
   expect([...codes.values()]).toEqual(["MOVED", "MOVED"]);
 });
@@ -96,7 +96,11 @@ test("a write does not overtake one that met the seal in the log", () => {
 test("a refusal from the log names the zone's present owner", () => {
   const { offered, hints, write } = scene({ isResumed: true });
   write(1, "/left/a");
-  offered[0]?.done({ kind: "applied", response: { error: { code: ErrorCode.MOVED, hint: "" } } });
+  offered[0]?.done({
+    kind: "applied",
+    applied: {},
+    response: { error: { code: ErrorCode.MOVED, hint: "" } },
+  });
   expect(hints).toEqual(["b"]);
 });
 
