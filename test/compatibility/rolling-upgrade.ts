@@ -86,14 +86,8 @@ export async function expectUpgrade<Kind extends SmallPlatform>(
   await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
   await start.beforeFinalizing(operator);
-  const earlier = await createAfter(operator);
-  const remove = () => operator.run("store rm meanwhile --delete-data");
-  // Format 5 cannot record a removal.
-  if (commit === "f158a394") await expect(remove()).rejects.toThrow("finalize");
-  else await remove();
+  await createAndDelete(operator);
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
-  if (commit === "f158a394") await until("the store is deleted", 30_000, remove);
-  await createAfter(operator, earlier);
   await verify("finalizing");
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
 
@@ -109,14 +103,18 @@ export async function expectUpgrade<Kind extends SmallPlatform>(
   expect(await operator.run("store ls --all")).not.toContain("moved-keys");
 }
 
-/** Creates a store that has neither the keys nor the history of its namesake, and writes a key. */
-async function createAfter(operator: SmallPlatform, revision?: number): Promise<number> {
-  const line = await operator.run("store create meanwhile --protocol etcd");
-  const door = new Gateway(/[\d.]+:\d+/.exec(line)?.[0] ?? "");
-  expect(await door.list("/a/")).toEqual([]);
-  if (revision !== undefined)
-    await expect(door.list("/a/", { revision })).rejects.toThrow("compacted");
-  return await door.put("/a/b/c", "old");
+/** The second store has neither the keys nor the history of the first. */
+async function createAndDelete(operator: SmallPlatform): Promise<void> {
+  const revisions: number[] = [];
+  while (revisions.length < 2) {
+    const line = await operator.run("store create meanwhile --protocol etcd");
+    const door = new Gateway(/[\d.]+:\d+/.exec(line)?.[0] ?? "");
+    expect(await door.list("/a/")).toEqual([]);
+    for (const revision of revisions)
+      await expect(door.list("/a/", { revision })).rejects.toThrow("compacted");
+    revisions.push(await door.put("/a/b/c", "old"));
+    await operator.run("store rm meanwhile --delete-data");
+  }
 }
 
 /** Starts a process for each node. `platform` has none, and runs the release's clients. */

@@ -1,9 +1,9 @@
 /** What a deleted store leaves to the next one, and how a backup brings one back. */
 import { BackupMoment, createBackup, presentStores } from "@meridian/backup";
 import { StoreRestores } from "@meridian/migrate/restore";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { memoryStore } from "../zones/backups.ts";
-import { a, b, c } from "../zones/staged.ts";
+import { a, b } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
 
 type Stage = Awaited<ReturnType<typeof storeStage>>;
@@ -32,22 +32,6 @@ async function restoreAll(made: Stage, saved: BackupMoment, isInterrupted = fals
   });
   return await done(running);
 }
-
-test("before an upgrade from format 5 is finalized, no store is removed", async () => {
-  const { stage, client, done, create, remove, send, list, treeOf } = await storeStage();
-  for (const cluster of ["global", a, b, c]) {
-    const leader = await stage.group(cluster).led();
-    vi.spyOn(leader, "lacking", "get").mockReturnValue(new Set(["store-states"]));
-  }
-  await create("s");
-  await done(client.create(`${root}/key`));
-  for (const deleteData of [false, true]) {
-    await expect(remove("s", deleteData)).rejects.toThrow("fleet finalize");
-    const plan = send("planStoreRemoval", { name: "s", deleteData });
-    await expect(done(plan)).rejects.toThrow("fleet finalize");
-  }
-  expect([await list(), treeOf(a).stat(`${root}/key`)]).toMatchObject([[{ name: "s" }], {}]);
-});
 
 test("after a restore, a new store gets no port of a deleted or removed store", async () => {
   const old = await storeStage();

@@ -21,12 +21,12 @@ import { doorFields, settingsIn } from "./store-settings.ts";
 const keys = ["name", "protocol", "root", "port", "allow", "ownTls"];
 const attemptsMax = 50;
 const retryMs = 100;
-/** More children than a root has records of its door. */
-const listedMax = 128;
+/** The size of a multi that every release takes. */
+const deletionsMax = 128;
 
 /**
- * Creates stores until an upgrade from format 5 is finalized. None is removed meanwhile: that
- * format has no states, so no server could finish an interrupted deletion, or remember a port.
+ * Creates and removes stores until an upgrade from format 5 is finalized. That format has no
+ * states, so no server can finish what an interrupted call has begun, or remember a port.
  */
 export class EarlierFormat {
   readonly #context: PlatformContext;
@@ -57,14 +57,31 @@ export class EarlierFormat {
     const record = { ...written, id, state: "serving", version: 0, creation: undefined } as const;
     const refusals = await this.#doors.refusalsOf(record);
     if (refusals.length > 0) {
-      await this.#edit(storesPath, (tree) => withRecords(tree, id));
-      await this.#doors.until(({ doors }) => doors.every(({ store }) => store !== spec.name));
+      await this.remove(record, false);
       if (!begun?.hadZone) await this.#edit(zonesPath, (tree) => withZone(tree, root, undefined));
       throw refused(`store ${spec.name} was not created, because of ${refusals.join("; ")}`);
     }
     if (spec.quotaBytes > 0)
       await this.#edit(quotasPath, (tree) => withQuota(tree, root, spec.quotaBytes));
     return record;
+  }
+
+  async remove({ id, name, root }: StoreRecord, deletesData: boolean): Promise<void> {
+    await this.#edit(storesPath, (tree) => withRecords(tree, id));
+    await this.#doors.until(({ doors }) => doors.every(({ store }) => store !== name));
+    if (!deletesData) return;
+    await this.#execute(root, { keepSessions: { deletedStore: root } });
+    await this.#deleteBelow(root);
+    await this.#edit(quotasPath, (tree) => withQuota(tree, root, undefined));
+    await this.#edit(zonesPath, (tree) => withZone(tree, root, undefined));
+  }
+
+  async #deleteBelow(path: string): Promise<void> {
+    for (let some = await this.#list(path); some.length > 0; some = await this.#list(path)) {
+      for (const child of some) if (child.stat?.numChildren) await this.#deleteBelow(child.path);
+      const operations = some.map((child) => ({ delete: { path: child.path, version: -1 } }));
+      await this.#execute(path, { multi: { operations } });
+    }
   }
 
   /** Compacts an empty root, whose history may have the keys of a deleted store. */
@@ -101,7 +118,7 @@ export class EarlierFormat {
   }
 
   async #list(path: string) {
-    const children = { path, limit: listedMax };
+    const children = { path, withStats: true, limit: deletionsMax };
     const read = await this.#execute(path, { children, consistency: Consistency.STRICT });
     return (read?.children?.children ?? []).map((it) => ({ ...it, path: `${path}/${it.path}` }));
   }

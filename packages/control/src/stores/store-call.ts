@@ -63,10 +63,8 @@ export class StoreCall {
   async create(create: IStore): Promise<View> {
     const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
     await this.#table();
-    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create)))) {
-      const earlier = new EarlierFormat(this.#context, this.#doors);
-      return await this.#view(await earlier.create({ ...create, id }));
-    }
+    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create))))
+      return await this.#view(await this.#earlier.create({ ...create, id }));
     const record = await this.#follow(id, ({ creation }) => creation === undefined);
     return await this.#ready(created(create.name, record));
   }
@@ -95,7 +93,8 @@ export class StoreCall {
     const { name, deleteData } = remove;
     const old = await this.#removable(remove);
     const view = await this.#view(old);
-    await this.#request({ id: old.id, remove });
+    if (!(await this.#isRecorded({ id: old.id, remove }, true)))
+      await this.#earlier.remove(old, deleteData);
     const left = await this.#follow(old.id, ({ state }) => state !== "deleting");
     if (deleteData && left === undefined) await this.#refuseRevived(old);
     const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
@@ -117,7 +116,10 @@ export class StoreCall {
   /** Runs the checks of `remove`, and changes nothing. */
   async planRemoval(remove: IRemoveStoreRequest): Promise<View> {
     const old = await this.#removable(remove);
-    await sendWork(this.#context, storesPath, { checkWish: { id: old.id, remove } });
+    const checkWish = { id: old.id, remove };
+    // The earlier format has no further checks.
+    if (this.#context.member.lacking?.has("store-states") !== true)
+      await sendWork(this.#context, storesPath, { checkWish });
     return await this.#view(old);
   }
 
@@ -263,6 +265,10 @@ export class StoreCall {
         return false;
       throw error;
     });
+  }
+
+  get #earlier(): EarlierFormat {
+    return new EarlierFormat(this.#context, this.#doors);
   }
 
   /** Waits until a record passes a test. Returns undefined if the record is gone. */
