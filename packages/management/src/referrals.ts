@@ -49,7 +49,7 @@ const serversOf: Partial<Record<Method, Servers>> = {
 
 /**
  * Names a node that serves a method, if this node's role does not. It prefers the node's own
- * cluster, and then its region, but names only a node that has just answered it.
+ * cluster, and then its region, among the nodes that have just answered it, if any has.
  */
 export async function referralFor(
   method: Method,
@@ -80,10 +80,13 @@ export async function referralFor(
     return { text: `call ${name}, such as ${nodeAt.get(address)} at ${address}`, address };
   } catch (error) {
     if (!(error instanceof MeridianError)) throw error;
+    // This node may be the one that is cut off, so its caller may still reach them.
+    const [address = ""] = nodeAt.keys();
     const names = [...nodeAt.values()].join(", ");
+    const doubt = `none of ${names} responds to this node: ${error.description}`;
     return {
-      text: `it needs ${name}, and none of ${names} responds: ${error.description}`,
-      address: "",
+      text: `call ${name}, such as ${nodeAt.get(address)} at ${address}; ${doubt}`,
+      address,
     };
   }
 }

@@ -25,8 +25,8 @@ test("a referral names the nearest node that responds", async () => {
   expect(await referralWithout("near:1")).toMatchObject({ address: "far:1" });
 });
 
-test("a referral names no address if no node responds", async () => {
+test("a referral says so if no node responds, and names the nearest", async () => {
   const referral = await referralWithout("near:1", "far:1");
-  expect(referral?.address).toBe("");
+  expect(referral?.address).toBe("near:1");
   expect(referral?.text).toContain("none of near, far responds");
 });

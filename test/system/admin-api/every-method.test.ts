@@ -250,7 +250,8 @@ test("a missing thing is NOT_FOUND, and a blocked one FAILED_PRECONDITION", asyn
 
 test("a change of the rules that would lock its caller out is FAILED_PRECONDITION", async () => {
   const identity = "user:ci";
-  await at("b-1")("grantAccess", { identity, rule: { prefix: "/meridian", verbs: ["admin"] } });
+  const rule = { prefix: "/meridian", verbs: ["admin", "read"] };
+  await at("b-1")("grantAccess", { identity, rule });
   await until("the caller has the rule", 20_000, () => at("b-1", logins.bearer)("events", {}));
   const call = ["revokeAccess", { identity }] as const;
   const { status, error } = await outcomeOf(platform.addressOf("b-1"), logins.bearer, call);
@@ -258,7 +259,7 @@ test("a change of the rules that would lock its caller out is FAILED_PRECONDITIO
     "FAILED_PRECONDITION",
     expect.stringContaining("lock out"),
   ]);
-  await at("b-1")("revokeAccess", { identity, rule: { prefix: "/meridian", verbs: ["admin"] } });
+  await at("b-1")("revokeAccess", { identity, rule });
 });
 
 function serialOf(name: string): string {
