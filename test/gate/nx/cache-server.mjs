@@ -96,8 +96,10 @@ export async function serveCache(folder, { isFresh }) {
     return response.writeHead(entry === undefined ? 404 : 200).end(entry);
   };
   const server = createServer((request, response) => void answer(request, response));
-  // Nx reuses connections. Closing an idle one could cross its next request.
+  // Nx keeps connections, also unused ones. Closing an idle one could cross its next request.
   server.keepAliveTimeout = 0;
+  server.headersTimeout = 0;
+  server.requestTimeout = 0;
   await once(server.listen(0, "127.0.0.1"), "listening");
   server.unref();
   return {
