@@ -92,7 +92,7 @@ export async function fleetStatus(
     );
   });
   const given = TopologyResponse.decode(TopologyResponse.encode(topology));
-  const [nodes, zones] = await Promise.all([
+  const [found, zones] = await Promise.all([
     asLeadersSay(
       views,
       [...members, ...added].map((node) => placeOf(node, options.region)),
@@ -100,6 +100,7 @@ export async function fleetStatus(
     ),
     newestZones([...answers, given]) ?? askZones(views, options),
   ]);
+  const nodes = found.map((view) => unlessReplaced(view, found));
   const clusters = clusterStatuses(nodes);
   return {
     nodes,
@@ -158,6 +159,14 @@ function unlessMisled(view: NodeView, places: readonly Place[]): NodeView {
   const other = places.find(({ node }) => node === view.status?.node && node !== view.node);
   if (other === undefined || other.address === view.address) return view;
   const reason = `its address leads to ${other.node}: check its DNS record`;
+  return { ...view, status: undefined, error: new MeridianError("REGION_UNAVAILABLE", reason) };
+}
+
+/** While `a.2` is rebuilt, `a` is still a member, and `a.2` responds for both. */
+function unlessReplaced(view: NodeView, views: readonly NodeView[]): NodeView {
+  const { node = "" } = view.status ?? {};
+  if (!hasReplaced(node, view.node) || !views.some((it) => it.node === node)) return view;
+  const reason = `it has lost its data, and ${node} is taking its place`;
   return { ...view, status: undefined, error: new MeridianError("REGION_UNAVAILABLE", reason) };
 }
 

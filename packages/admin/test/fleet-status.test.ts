@@ -177,6 +177,15 @@ test.each([true, false])(
   },
 );
 
+test("a member that is being replaced does not count as up", async () => {
+  const answers = { ...healthy, g2: { ...healthy.g2, node: "g2.2" } };
+  const members = [...topology.nodes, { ...topology.nodes[1]!, node: "g2.2" }];
+  const { clusters, unreachable } = await fleetStatus(topology, saying(answers, { g1: members }));
+  const up = clusters["global"]?.members.filter(({ isReachable }) => isReachable);
+  expect(up?.map(({ node }) => node).toSorted()).toEqual(["g1", "g2.2", "w1"]);
+  expect(unreachable).toEqual(["g2"]);
+});
+
 test("a leader that the topology lacks is found through its follower", async () => {
   const g3 = { ...healthy.g1, leader: "g3" };
   const follower = { ...healthy.g2, leader: "g3" };
