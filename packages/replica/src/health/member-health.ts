@@ -36,7 +36,7 @@ const poorLeader: readonly string[] = [
 ];
 /** What a successor should have, by the cause of a handover. */
 const better = { disk: "a faster disk", site: "a faster site", value: "all its values" };
-/** Bounds of the pause between a member's handovers for slowness. */
+/** Bounds of the pause between a member's handovers for slowness, or for a lost value. */
 const rests = { minMs: 60_000, maxMs: 3_600_000, growth: 2 };
 /** The pause after a failed handover of a leader that has lost a value. */
 const retryMs = 5_000;
@@ -76,9 +76,8 @@ export class MemberHealth {
   #measuredAtBytes = 0;
   #hadRoomAtMs = -Infinity;
   #isHandingOver = false;
-  /** The pause after the last handover for slowness. */
-  #restUntilMs = -Infinity;
-  readonly #rests = new Delays(rests);
+  readonly #slowRest = { untilMs: -Infinity, delays: new Delays(rests) };
+  readonly #valueRest = { untilMs: -Infinity, delays: new Delays(rests) };
 
   constructor(replica: Replica, options: HealthOptions, site: SitePace) {
     this.site = site;
@@ -194,7 +193,8 @@ export class MemberHealth {
   async #leave(cause: keyof typeof better): Promise<void> {
     const { clock, log, handOver } = this.#options;
     const nowMs = clock.nowMs();
-    if (this.#isHandingOver || nowMs < this.#restUntilMs) return;
+    const rest = cause === "value" ? this.#valueRest : this.#slowRest;
+    if (this.#isHandingOver || nowMs < rest.untilMs) return;
     this.#isHandingOver = true;
     const neighbours = cause === "site" ? this.site.neighbours : [];
     const hasTried = await handOver([...this.poorLeaders, ...neighbours]);
@@ -202,14 +202,14 @@ export class MemberHealth {
     if (!hasTried) return;
     // The chosen voter may be the one that has just died, and needs its rebuild.
     if (cause === "value" && this.#replica.isLeader) {
-      this.#restUntilMs = nowMs + retryMs;
+      rest.untilMs = nowMs + retryMs;
       return;
     }
     // The links may be too poor for a transfer. The other sites then elect among themselves.
     if (cause === "site" && this.site.finding !== undefined) this.#replica.stepDown();
-    if (nowMs - this.#restUntilMs >= rests.maxMs) this.#rests.reset();
-    const forMs = this.#rests.nextMs();
-    this.#restUntilMs = nowMs + forMs;
+    if (nowMs - rest.untilMs >= rests.maxMs) rest.delays.reset();
+    const forMs = rest.delays.nextMs();
+    rest.untilMs = nowMs + forMs;
     const { leader } = this.#replica.soft;
     log.info({ leader, pauseMs: forMs }, `offered leadership to a voter with ${better[cause]}`);
   }

@@ -158,3 +158,30 @@ test("members that are all damaged serve everything else", async () => {
   const states = group.members.map((it) => `${it.serving} ${it.health.alarms[0]?.kind}`);
   expect([...new Set(states), group.fatal.size]).toEqual(["true value-lost", 0]);
 });
+
+test("a handover for slowness does not delay one for a lost value", async () => {
+  const { scene, group, damage } = await started(3);
+  const odd = await group.led();
+  const { node } = odd.place;
+  await damage(odd);
+  group.trouble(node, { delayMs: 400 });
+  const operation = { kind: "expire-sessions", sessions: [] } as const;
+  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, operation };
+  const writeUntil = async (isDone: () => boolean): Promise<void> => {
+    for (let left = 100; left > 0 && !isDone(); left -= 1) {
+      group.leader?.replica.propose(command);
+      await scene.run(200);
+    }
+    expect(isDone()).toBe(true);
+  };
+  await writeUntil(() => !odd.replica.isLeader);
+  group.trouble(node, { delayMs: 1 });
+  await writeUntil(() => odd.health.alarms.length === 0);
+  (await group.led()).replica.transferLeadership(node);
+  await scene.until("it leads again", () => odd.replica.isLeader, 5_000);
+  failToRead(odd);
+  // Without the third member, the comparison cannot find it wrong.
+  const third = group.followers[0]!.place.node;
+  group.crash(third);
+  await scene.until("it hands over again", () => !odd.replica.isLeader, 20_000);
+});
