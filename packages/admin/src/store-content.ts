@@ -53,7 +53,7 @@ const partLeasesMax = 2_000;
 const nodeBytes = 256;
 const attemptsMax = 20;
 const retryMs = 500;
-/** Release 0.6.0 drops a step that it does not know, and refuses the empty request with this. */
+/** Release 0.5.0 drops a step that it does not know, and refuses the empty request with this. */
 const unknownStep = /(?:a step|`step`) is required$/;
 
 /**

@@ -68,7 +68,7 @@ async function tellPlan(name: string, options: RemoveOptions): Promise<ExitCode>
   return exitCodes.ok;
 }
 
-/** Has the servers check a removal. Those of release 0.6.0 can only describe the store. */
+/** Has the servers check a removal. Those of release 0.5.0 can only describe the store. */
 async function plan(name: string, options: RemoveOptions) {
   const { deleteData = false } = options;
   try {

@@ -7299,7 +7299,7 @@ export interface IRemoveStoreRequest {
   readonly deleteData: boolean;
   /**
    * If set, the call fails with BAD_VERSION unless the store of that name has this `id`. Release
-   * 0.6.0 ignores it.
+   * 0.5.0 ignores it.
    */
   readonly storeId: string;
 }
@@ -7408,7 +7408,7 @@ export interface IRestoreStoreRequest {
   readonly commit: IRestoreCommit | undefined;
   /** Drops the content, unless it has been committed. */
   readonly cancel: IRestoreCancel | undefined;
-  /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.6.0 refuses it. */
+  /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.5.0 refuses it. */
   readonly check: IRestoreCheck | undefined;
   /**
    * Keeps the servers from choosing the `port` of a store that a backup does not bring back. It
@@ -7417,7 +7417,7 @@ export interface IRestoreStoreRequest {
   readonly retire: IStore | undefined;
   /**
    * If set, the step fails with BAD_VERSION unless the store of that name has this `id`. Leave it
-   * empty if the restore creates the store. Release 0.6.0 ignores it.
+   * empty if the restore creates the store. Release 0.5.0 ignores it.
    */
   readonly storeId: string;
 }
