@@ -1,4 +1,4 @@
-/** The requests that an SDK of 0.6.0 sends for a write whose answer a partition swallows. */
+/** The requests that an SDK of 0.5.0 sends for a write whose answer a partition swallows. */
 import { randomOf } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
 import { knownAfterMs } from "../simulator/degraded/faults.ts";
@@ -39,7 +39,9 @@ test("the copy of a write that its home has applied does not undo a later one", 
   await scene.run(15_000);
 
   const { text } = await done(other.get("/z/a"));
-  expectKnownIssue("An SDK of 0.6.0 or earlier can apply a write twice", text, {
+  const journal = await done(other.journal.list());
+  expect([text, ...journal.map(({ data }) => Buffer.from(data).toString())]).toContain("later");
+  expectKnownIssue("An SDK of 0.5.0 or earlier can apply a write twice", text, {
     right: "later",
     wrong: "first",
   });

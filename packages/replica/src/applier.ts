@@ -12,7 +12,6 @@ import type { ReplicaOptions } from "./replica-options.ts";
 import type { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
 import { restoreTree } from "./snapshots/restore-tree.ts";
 import { type AppliedLog, SnapshotTaker } from "./snapshots/snapshot-taker.ts";
-import { isInlineUnder } from "./snapshots/value-balance.ts";
 import type { TracedEntries } from "./traced-entries.ts";
 import type { WriteQueue } from "./forwarding/write-queue.ts";
 import { TicketBook } from "./forwarding/ticket-book.ts";
@@ -268,9 +267,5 @@ export class Applier {
     this.#stopped = true;
     this.#chores.stop();
     this.snapshots.stop();
-    const applied = this.#parts.raft.configurationAt(this.tree.appliedIndex);
-    // The next start may be that of an earlier release.
-    if (applied !== undefined && isInlineUnder(applied))
-      this.#options.storage.parkValuesAtClose((mark) => isInlineUnder(mark.configuration));
   }
 }

@@ -33,6 +33,7 @@ import { ReadBarriers } from "./read-barriers.ts";
 import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
+import { isInlineUnder } from "./snapshots/value-balance.ts";
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
 import { WriteQueue } from "./forwarding/write-queue.ts";
@@ -112,6 +113,7 @@ export class Replica {
     checkReadable(status.configuration);
     this.configuration = this.#raft.configurationAt(status.appliedIndex) ?? status.configuration;
     this.departed = departedFrom(this.configuration);
+    storage.values.parks = isInlineUnder(this.configuration);
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
@@ -529,8 +531,10 @@ export class Replica {
   #configure(index: number): void {
     this.#listeners.isUnusual = true;
     const configuration = this.#raft.configurationAt(index) ?? this.configuration;
-    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
+    if (configuration === this.configuration) return;
     this.configuration = configuration;
+    this.departed = departedFrom(configuration);
+    this.#options.storage.values.parks = isInlineUnder(configuration);
   }
 
   #onSoftState(soft: SoftState): void {

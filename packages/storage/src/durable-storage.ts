@@ -18,7 +18,6 @@ import { ReferringPages } from "./pages/referring-pages.ts";
 import { copyLog, lastDispensable } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
-import { parkValues } from "./snapshot/parked-values.ts";
 import { encodeDescription, type SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
 import { readOpenSnapshot, readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
@@ -82,7 +81,6 @@ export class DurableStorage implements Storage {
   /** The first failure. After it, the disk's contents are unknown, so nothing more is written. */
   #failure: unknown;
   #damage: string | undefined;
-  #mayPark: ((mark: SnapshotMark) => boolean) | undefined;
   #closed: Promise<void> | undefined;
 
   private constructor(
@@ -351,10 +349,6 @@ export class DurableStorage implements Storage {
       await this.#writeMember(change);
       await this.#commit({});
     });
-  }
-
-  parkValuesAtClose(hasAllData: (mark: SnapshotMark) => boolean): void {
-    this.#mayPark = hasAllData;
   }
 
   close(): Promise<void> {
@@ -656,7 +650,6 @@ export class DurableStorage implements Storage {
       const isSettled = this.#durableCommitIndex === this.#state.commitIndex;
       if (this.#failure === undefined && !isSettled) await this.#commit({});
       await Promise.all(this.#deletions);
-      if (this.#failure === undefined && this.#mayPark) await this.#park();
       await this.#watermark.close();
       await this.#large.close();
     } finally {
@@ -664,17 +657,6 @@ export class DurableStorage implements Storage {
       await this.#table.close();
       await this.#medium.release();
     }
-  }
-
-  async #park(): Promise<void> {
-    const { current } = this.#snapshots;
-    if (current !== undefined && this.#mayPark?.(current.mark) !== true) return;
-    if (current?.values !== undefined) {
-      const { values: parkedValues, ...rest } = current;
-      await this.#commit({ description: { ...rest, parkedValues } });
-    }
-    await this.values.close();
-    await parkValues(this.#medium.files);
   }
 }
 

@@ -197,11 +197,6 @@ export interface Storage {
    * @throws {StorageError} FULL if the limit on recorded births is reached.
    */
   acquaint(node: NodeId, birth: string): Promise<Acquaintance>;
-  /**
-   * Makes `close` leave the files of values so that release 0.4.0, which does not know them,
-   * deletes them when it starts. It does not if the current snapshot's records lack data.
-   */
-  parkValuesAtClose(hasAllData: (mark: SnapshotMark) => boolean): void;
   close(): Promise<void>;
 }
 

@@ -117,3 +117,16 @@ test("the transfer pauses between its batches only while clients write", async (
   expect(await pausesOf(true)).toBeGreaterThan(10);
   expect(await pausesOf(false)).toBe(0);
 });
+
+test("a leader waits longer and longer between transfers that fail", async () => {
+  const stage = await Stage.start(5, 300_000);
+  const { group, scene, receiver } = stage;
+  await group.boot(receiver);
+  stage.onStep = (side) => side === "sender" && group.trouble(receiver, { full: true });
+  await scene.run(20_000);
+  expect(stage.attempts.length).toBeGreaterThan(3);
+  expect(stage.attempts.length).toBeLessThan(12);
+  stage.onStep = () => undefined;
+  group.trouble(receiver, { full: false });
+  await scene.until("the member is level", () => stage.isLevel, 30_000);
+});

@@ -1,5 +1,5 @@
 /** The large values and old revisions of 0.4.0 move into files, while nodes are killed. */
-import { readdirSync, rmSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
@@ -64,7 +64,7 @@ test("nothing is lost, also on the way back before finalizing", async (context) 
   await restart(released);
   await check(written);
   await write();
-  for (const name of readdirSync(data)) if (name.startsWith("values-")) rmSync(join(data, name));
+  expect(readdirSync(data).filter((name) => name.includes("values-"))).toEqual([]);
   await restart(program);
   await until("the upgrade is finalized", 30_000, () => platform.must("fleet", "finalize"));
   await write();

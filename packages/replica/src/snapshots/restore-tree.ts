@@ -43,8 +43,8 @@ export async function restoreTree(
     if (mark !== undefined) tree.skip(mark.index);
     return tree;
   }
-  const inline =
-    values && isInlineUnder(mark.configuration) ? new InlineRestore(values) : undefined;
+  if (values) values.parks = isInlineUnder(mark.configuration);
+  const inline = values?.parks === true ? new InlineRestore(values) : undefined;
   const restorer = Tree.restorer({ ...options, values: inline ?? values });
   await addRecords(restorer, storage, clock);
   inline?.finish(restorer);

@@ -5,12 +5,13 @@ import {
   type Storage,
   StorageError,
 } from "@meridian/storage";
-import type { OutgoingSnapshot, PeerTransport } from "@meridian/transport";
+import { Delays, type OutgoingSnapshot, type PeerTransport } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
 import type { LeaderContact } from "../leader-contact/leader-contact.ts";
 import { isWitness } from "../membership/member-note.ts";
 import { SnapshotOffer } from "./snapshot-offer.ts";
 import { noRecords } from "./snapshot-taker.ts";
+import { isInlineUnder } from "./value-balance.ts";
 import { receiveValues } from "./value-transfer.ts";
 
 /** The dependencies of `SnapshotExchange`. */
@@ -37,6 +38,9 @@ export interface SnapshotAnswer {
   readonly reason: string;
 }
 
+/** Bounds of the pause after a failed transfer. A member waits much longer for the rest of one. */
+const retries = { minMs: 50, maxMs: 10_000, growth: 2 };
+
 /**
  * Sends snapshots to members that are far behind, and installs snapshots received from the leader.
  */
@@ -45,6 +49,8 @@ export class SnapshotExchange {
   /** The members to which a snapshot is in flight. */
   readonly #sending = new Set<NodeId>();
   readonly #offers = new Map<NodeId, SnapshotOffer>();
+  /** For members whose last transfer has failed: the pauses, and what ends the present one. */
+  readonly #failed = new Map<NodeId, { readonly delays: Delays; readonly cancel?: () => void }>();
   /** Whether a snapshot is being received from the leader. */
   #receiving = false;
   /** Index of the latest snapshot from the leader that the core has accepted. */
@@ -75,25 +81,45 @@ export class SnapshotExchange {
    * result of the first.
    */
   async send(to: NodeId, mark: SnapshotMark, leaderTerm: number): Promise<void> {
-    if (this.#sending.has(to)) return;
-    const { storage, raft, peers, log, wake } = this.#options;
+    if (this.#sending.has(to) || this.#failed.get(to)?.cancel !== undefined) return;
+    const { storage, raft, peers, log } = this.#options;
     // A newer snapshot may have been saved since the core asked, and the mark must match the
     // records.
     const newest = storage.log.snapshot() ?? mark;
     const offer = isWitness(raft.status().configuration, to) ? undefined : this.#offer(to, newest);
     const sent = offer?.mark ?? newest;
     this.#sending.add(to);
+    let reason: string | undefined;
     const installed = await peers().sendSnapshot(to, {
       mark: sent,
       leaderTerm,
       records: offer ? this.#guarded(offer.records()) : noRecords(),
       isRepeatable: offer !== undefined,
+      onFailure: ({ message }) => (reason = message),
     });
     this.#sending.delete(to);
     if (installed || this.#stopped || offer?.isResumable !== true) this.#withdraw(to);
     else offer.pause(() => this.#withdraw(to));
     if (this.#stopped) return;
-    log.info({ to, index: sent.index, installed }, "snapshot sent");
+    log.info({ to, index: sent.index, installed, reason }, "snapshot sent");
+    if (!installed) return this.#reportLater(to);
+    this.#failed.delete(to);
+    this.#report(to, true);
+  }
+
+  /** The core asks again as soon as it learns of a failure, and a full disk would fail as fast. */
+  #reportLater(to: NodeId): void {
+    const { clock } = this.#options;
+    const delays = this.#failed.get(to)?.delays ?? new Delays(retries);
+    const cancel = clock.after(delays.nextMs(), () => {
+      this.#failed.set(to, { delays });
+      this.#report(to, false);
+    });
+    this.#failed.set(to, { delays, cancel });
+  }
+
+  #report(to: NodeId, installed: boolean): void {
+    const { raft, wake } = this.#options;
     raft.reportSnapshot(to, installed);
     wake();
   }
@@ -151,6 +177,7 @@ export class SnapshotExchange {
 
   stop(): void {
     this.#stopped = true;
+    for (const { cancel } of this.#failed.values()) cancel?.();
     for (const to of this.#offers.keys()) if (!this.#sending.has(to)) this.#withdraw(to);
     this.#stop();
     this.#adopted(false);
@@ -188,7 +215,7 @@ export class SnapshotExchange {
   async #stage(mark: SnapshotMark, records: SnapshotRecords): Promise<void> {
     const { storage, onFailure } = this.#options;
     try {
-      const list = storage.values.list();
+      const list = storage.values.list({ parks: isInlineUnder(mark.configuration) });
       await storage.stageSnapshot(mark, receiveValues(records, list), list);
     } catch (error) {
       if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);

@@ -465,7 +465,7 @@ export class SnapshotTaker {
     const { isInline } = this.#balance;
     const settle = this.#balance.begin();
     const erases = (storage.log.snapshot()?.index ?? 0) < this.#tree().residueIndex;
-    const values = storage.values.list({ erases });
+    const values = storage.values.list({ erases, parks: isInline });
     const entryBytes = this.#entryBytes;
     const changes = this.#changes;
     const { snapshotBytes } = this.#tree().footprint;

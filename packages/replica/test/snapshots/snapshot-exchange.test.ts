@@ -56,7 +56,7 @@ function setUp(
     } as unknown as Raft,
     peers: () => peers as PeerTransport,
     log: silentLog,
-    clock: { nowMs: () => 0, defer: setImmediate } as unknown as Clock,
+    clock: { nowMs: () => 0, after: () => () => {}, defer: setImmediate } as unknown as Clock,
     turn: () => undefined,
     wake: () => undefined,
     onFailure: (error) => failures.push(error),

@@ -5,7 +5,7 @@ import { memberCopyFile, memberFile } from "../member/member.ts";
 import { snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
 import { largeFilePrefix } from "../log/large-data.ts";
 import { watermarkFile } from "../log/watermark.ts";
-import { valueFilePrefix } from "../values/filed-value.ts";
+import { valueFileNumber } from "../values/filed-value.ts";
 
 /** Parameters of a simulated crash. */
 export interface Crash {
@@ -54,9 +54,9 @@ export function partOfRecord(key: string): DiskPart {
 
 /** Returns the part that a file belongs to, by its name. */
 export function partOfFile(name: string): DiskPart {
+  if (valueFileNumber(name) !== undefined) return name.endsWith("-table") ? "snapshot" : "values";
   if (name.startsWith(snapshotFilePrefix)) return "snapshot";
   if (name.startsWith(largeFilePrefix)) return "log";
-  if (name.startsWith(valueFilePrefix)) return name.endsWith("-table") ? "snapshot" : "values";
   return fileParts.get(name) ?? "member";
 }
 

@@ -20,8 +20,8 @@ import { StorageError } from "../storage-error.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
 import type { Mark } from "../log/watermark.ts";
-import { openValues } from "../snapshot/parked-values.ts";
-import type { ValueFiles } from "../values/value-files.ts";
+import { isParked } from "../values/filed-value.ts";
+import { ValueFiles } from "../values/value-files.ts";
 
 /** Consistent data recovered from the disk. */
 export interface Recovered {
@@ -86,7 +86,8 @@ export async function recover(
   const found = await readSnapshot(medium, table, state, options);
   if (options.witness !== true) checkCovered(state, found);
   log.setSnapshot(found?.mark);
-  const { values, snapshot } = await openValues(medium, found, cipher);
+  const values = await ValueFiles.open(medium, found?.values, cipher);
+  const snapshot = found && values.listed.length === 0 ? { ...found, values: undefined } : found;
   await deleteLeftovers(medium, table, state, snapshot, options);
   await large.keepOnly(log.largeFiles);
   if (!member.recovering) await medium.files.discard(damagedPlace);
@@ -219,6 +220,7 @@ async function deleteLeftovers(
 ): Promise<void> {
   for (const name of await files.list()) {
     if (!name.startsWith(snapshotFilePrefix) || name === snapshot?.file?.name) continue;
+    if (isParked({ name })) continue;
     await files.remove(name);
     onNotice?.({ kind: "snapshot-leftover", file: name });
   }

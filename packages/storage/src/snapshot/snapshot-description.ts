@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import type { ConfigurationCodec, SnapshotMark } from "@meridian/consensus";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import { StorageError } from "../storage-error.ts";
+import { isParked } from "../values/filed-value.ts";
 
 /** The current snapshot: its mark and its file. A witness has no file. */
 export interface SnapshotDescription {
@@ -9,8 +10,6 @@ export interface SnapshotDescription {
   readonly file: SnapshotFile | undefined;
   /** The table of the values that its records refer to, if there are any. */
   readonly values?: SnapshotFile | undefined;
-  /** Stands for `values` after `Storage.parkValuesAtClose`. These files may be gone. */
-  readonly parkedValues?: SnapshotFile | undefined;
 }
 
 /** The description as the table stores it, and its checksum for the state record. */
@@ -21,7 +20,7 @@ export interface EncodedDescription {
 
 /** Encodes a description. Its checksum goes into the state record of the same batch. */
 export function encodeDescription(
-  { mark, file, values, parkedValues }: SnapshotDescription,
+  { mark, file, values }: SnapshotDescription,
   codec: ConfigurationCodec,
 ): EncodedDescription {
   const configuration = Buffer.from(codec.encode(mark.configuration)).toString("base64");
@@ -30,8 +29,7 @@ export function encodeDescription(
     term: mark.term,
     configuration,
     file,
-    values,
-    parkedValues,
+    ...(values !== undefined && isParked(values) ? { parkedValues: values } : { values }),
   };
   const value = Buffer.from(JSON.stringify(stored));
   return { value, checksum: crc32(value) };
@@ -53,11 +51,13 @@ export function decodeDescription(
   const stored = JSON.parse(value.toString()) as StoredDescription;
   const configuration = codec.decode(Buffer.from(stored.configuration, "base64"));
   const { index, term, file, values, parkedValues } = stored;
-  return { mark: { index, term, configuration }, file, values, parkedValues };
+  return { mark: { index, term, configuration }, file, values: values ?? parkedValues };
 }
 
 interface StoredDescription extends Omit<SnapshotDescription, "mark"> {
   readonly index: number;
   readonly term: number;
   readonly configuration: string;
+  /** A parked table. Release 0.5.0 deletes its files, and so must not look for them. */
+  readonly parkedValues?: SnapshotFile | undefined;
 }

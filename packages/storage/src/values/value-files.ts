@@ -7,7 +7,14 @@ import {
   writeSnapshotFile,
 } from "../snapshot/snapshot-file.ts";
 import { isDamage, StorageError } from "../storage-error.ts";
-import { type FiledValue, type ValueFile, valueFilePrefix } from "./filed-value.ts";
+import {
+  type FiledValue,
+  isParked,
+  parkedFilePrefix,
+  type ValueFile,
+  valueFileNumber,
+  valueFilePrefix,
+} from "./filed-value.ts";
 import { ValueCensus } from "./value-census.ts";
 import { ValueFileReader } from "./value-reader.ts";
 import { ValueRuns } from "./value-runs.ts";
@@ -35,6 +42,7 @@ const waitingBytesMax = 32 * 1024 * 1024;
 export class ValueFiles implements Values {
   listed: readonly FiledValue[] = [];
   putBytes = 0;
+  parks = false;
   /** Set by the storage before any value is put. */
   owner!: FileOwner;
   /** Called for each deleted file. A held one goes too if it is barred, or the disk is full. */
@@ -59,15 +67,13 @@ export class ValueFiles implements Values {
   #isClosed = false;
 
   private constructor(medium: Medium, cipher: Cipher | undefined) {
-    const reader = new ValueFileReader(medium.files, cipher);
-    const key = cipher?.ids[0] ?? "";
     this.#medium = medium;
-    this.#reader = reader;
-    this.#key = key;
+    this.#reader = new ValueFileReader(medium.files, cipher);
+    this.#key = cipher?.ids[0] ?? "";
     this.#ground = {
       files: medium.files,
       cipher,
-      newFile: () => ({ name: this.#nextName(), key, bytes: 0, reader, isDeleted: false }),
+      newFile: () => this.#newFile(this.parks),
       checkRoom: async (bytes) => {
         await this.owner.checkRoom(bytes);
         if (this.#isClosed) throw new StorageError("IO", "the storage is closed");
@@ -79,6 +85,7 @@ export class ValueFiles implements Values {
 
   /**
    * Reads the table of the current snapshot, but no value, and deletes all files that it lacks.
+   * If an earlier release has deleted parked files, the list is empty.
    * @throws {StorageError} CORRUPT, MISSING, SEALED, IO.
    */
   static async open(
@@ -88,10 +95,12 @@ export class ValueFiles implements Values {
   ): Promise<ValueFiles> {
     const values = new ValueFiles(medium, cipher);
     const { files } = medium;
-    if (table !== undefined) await values.#load(table);
-    const needed = new Set([table, ...values.#files].map((file) => file?.name));
-    for (const name of (await files.list()).filter((it) => it.startsWith(valueFilePrefix))) {
-      const number = Number.parseInt(name.slice(valueFilePrefix.length)) || 0;
+    const needed = new Set(table && (await values.#load(table)));
+    // A table that is gone stays in the snapshot's description, so no new one may take its name.
+    values.#lastNumber = valueFileNumber(table?.name ?? "") ?? 0;
+    for (const name of await files.list()) {
+      const number = valueFileNumber(name);
+      if (number === undefined) continue;
       values.#lastNumber = Math.max(values.#lastNumber, number);
       if (!needed.has(name)) await files.remove(name);
     }
@@ -131,7 +140,9 @@ export class ValueFiles implements Values {
 
   list(options: ListOptions = {}): ValueCensus {
     for (const file of this.#writer.cut()) this.#files.add(file);
-    return new ValueCensus(options, new ValueWriter(this.#ground), [...this.#files]);
+    const newFile = (): ValueFile => this.#newFile(options.parks === true);
+    const writer = new ValueWriter({ ...this.#ground, newFile });
+    return new ValueCensus(options, writer, [...this.#files]);
   }
 
   runsOf(values: readonly StoredValue[]): ValueRuns {
@@ -170,7 +181,7 @@ export class ValueFiles implements Values {
     census.made = writer.cut();
     await writer.flush(true);
     const { files, cipher } = this.#ground;
-    const name = `${this.#nextName()}-table`;
+    const name = `${this.#nextName(census.options.parks === true)}-table`;
     return await writeSnapshotFile(files, name, encodeTable(tableOf(census)), cipher);
   }
 
@@ -220,19 +231,31 @@ export class ValueFiles implements Values {
     return this.#writer.close(false);
   }
 
-  async #load(table: SnapshotFile): Promise<void> {
+  /** Takes a table's values, and returns the names of the files that they need. */
+  async #load(table: SnapshotFile): Promise<readonly string[]> {
     const { files, cipher } = this.#ground;
-    await checkFileSize(files, table);
-    const read = await decodeTable(readSnapshotFile(files, table, cipher), this.#reader);
-    this.listed = read.values;
-    this.#files = new Set(read.files);
-    // A table has the key of its files, since a snapshot moves the values of other keys.
-    for (const file of this.#files) await checkFileSize(files, file, true);
+    try {
+      await checkFileSize(files, table);
+      const read = await decodeTable(readSnapshotFile(files, table, cipher), this.#reader);
+      // A table has the key of its files, since a snapshot moves the values of other keys.
+      for (const file of read.files) await checkFileSize(files, file, true);
+      this.listed = read.values;
+      this.#files = new Set(read.files);
+      return [table, ...read.files].map(({ name }) => name);
+    } catch (error) {
+      if (isParked(table) && error instanceof StorageError && error.code === "MISSING") return [];
+      throw error;
+    }
   }
 
-  #nextName(): string {
+  #newFile(parks: boolean): ValueFile {
+    const name = this.#nextName(parks);
+    return { name, key: this.#key, bytes: 0, reader: this.#reader, isDeleted: false };
+  }
+
+  #nextName(parks: boolean): string {
     this.#lastNumber += 1;
-    return `${valueFilePrefix}${this.#lastNumber}`;
+    return `${parks ? parkedFilePrefix : valueFilePrefix}${this.#lastNumber}`;
   }
 
   async #write(): Promise<void> {

@@ -1,5 +1,6 @@
 /** The files of large values, through crashes, damage and full disks. */
 import { setImmediate as settled } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { Cipher, MemoryDisk, StorageError } from "../../src/index.ts";
 import { mark, records, seeded } from "../samples.ts";
@@ -27,9 +28,9 @@ test.each(["kept", "deleted", "partly deleted"])(
   async (fate) => {
     const disk = new MemoryDisk();
     const first = await Keeper.open(disk);
+    first.storage.values.parks = true;
     first.put("a");
-    await first.save();
-    first.storage.parkValuesAtClose(() => true);
+    await first.save({ parks: true });
     await first.storage.close();
     const parked = disk.files().filter((it) => it.includes("values-"));
     expect(parked.toSorted()).toEqual([1, "2-table"].map((it) => `snapshot-parked-values-${it}`));
@@ -43,6 +44,19 @@ test.each(["kept", "deleted", "partly deleted"])(
     }
   },
 );
+
+test("a snapshot moves its values into parked files, or out of them", async () => {
+  const disk = new MemoryDisk();
+  const keeper = await Keeper.open(disk);
+  keeper.put("a");
+  for (const parks of [false, true, false]) {
+    await keeper.save({ parks });
+    await setImmediate();
+    const names = disk.files().filter((it) => it.includes("values-"));
+    expect(names.map((it) => it.includes("parked"))).toEqual([parks, parks]);
+    expect(keeper.storage.values.listed.map((it) => it.read())).toEqual([dataOf("a")]);
+  }
+});
 
 describe.each([
   ["plain", {}],

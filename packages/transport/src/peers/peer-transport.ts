@@ -91,6 +91,7 @@ export class LinkedPeerTransport implements PeerTransport {
         this.#begun.set(to, { index, term, received: error.received });
       }
       this.#options.onFailure?.(to, error as Error);
+      snapshot.onFailure?.(error as Error);
       return false;
     }
   }

@@ -198,6 +198,8 @@ export interface OutgoingSnapshot {
    * transfer can resume. Defaults to false.
    */
   readonly isRepeatable?: boolean;
+  /** Tells the sender why the transfer has failed. */
+  readonly onFailure?: (reason: Error) => void;
 }
 
 /** A member's traffic with one peer. */
