@@ -5,7 +5,8 @@ export const valueFilePrefix = "values-";
 
 /**
  * The prefix while a member may still go back to release 0.4.0. That would keep `values-*` files
- * for good, with values that are deleted or restricted later. It deletes unknown `snapshot-*` files.
+ * for good, with values that are deleted or restricted later. It deletes unknown `snapshot-*`
+ * files.
  */
 export const parkedFilePrefix = "snapshot-parked-values-";
 
