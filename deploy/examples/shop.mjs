@@ -1,6 +1,6 @@
 /**
  * One region's part of a shop. Each kind of data is in the zone that suits it, so the shop takes
- * orders also while its region is cut off, and never sells more than it has. docs/shop.md explains
+ * orders also while its region is cut off, and never sells more than it has. docs/build/shop.md explains
  * it, and `shop-day.mjs` runs it in three regions.
  */
 export class Shop {

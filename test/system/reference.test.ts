@@ -46,7 +46,7 @@ test("the programs of all pages compile as they stand there", async () => {
 test("every block of a page is one that is run", () => {
   for (const { path, languages } of pages) {
     // This page's program needs certificates, so `deployment/three-regions.test.ts` runs it.
-    const own = path === "three-regions.md" ? ["js"] : [];
+    const own = path === "build/three-regions.md" ? ["js"] : [];
     // `surroundings/nginx.test.ts` runs this page's settings.
     if (path === "operating/slow-links.md") own.push("nginx");
     // `libraries/install.test.ts` runs the programs of these pages.

@@ -1,4 +1,4 @@
-/** The shop of docs/shop.md prints exactly what that page shows. */
+/** The shop of docs/build/shop.md prints exactly what that page shows. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -12,7 +12,7 @@ import { cleanEnvironment, root } from "./support/program.ts";
 const platform = platformOfFile({});
 
 test("a shop takes orders in a region that is cut off, and its totals are exact", async () => {
-  const [shown] = blocksOf("shop.md", "Run it", "console").flatMap(commandsOf);
+  const [shown] = blocksOf("build/shop.md", "Run it", "console").flatMap(commandsOf);
   expect(shown?.line).toBe("node deploy/examples/shop-day.mjs");
   const env = { ...cleanEnvironment(), MERIDIAN_TOPOLOGY: join(platform().data, "topology.yaml") };
   const program = join(root, "deploy/examples/shop-day.mjs");

@@ -22,9 +22,9 @@ test("a site of the small layout stops, returns and moves, with its store", asyn
 });
 
 test("a region of the full layout stops and returns, with its zone", async () => {
-  await describePlatform("three-regions");
+  await describePlatform("build/three-regions");
   const start = ["2. Issue certificates", "3. Start the regions", "4. Connect"];
-  await expectSteps("three-regions.md", ...start);
+  await expectSteps("build/three-regions.md", ...start);
   await expectSteps(page, "Stop a region", "Bring the region back");
 });
 
@@ -32,7 +32,7 @@ test("the primary region is removed for good, and its successor leads", async ()
   const [dryRun, ...removal] = exchangesOf(sectionOf(page, "Remove a region for good"));
   expect.assert(dryRun !== undefined);
   await type(dryRun);
-  await moveSite(at("three-regions/fleet.yaml"));
+  await moveSite(at("build/three-regions/fleet.yaml"));
   for (const exchange of removal) await type(exchange);
   await type({ command: "meridian global transfer --region eu-central", output: [] });
   await type({ command: "meridian put /global/motto moved --region us-west", output: [] });
@@ -45,7 +45,7 @@ test("the primary region is removed for good, and its successor leads", async ()
 async function describePlatform(tutorial: string): Promise<string> {
   // Bash may remember ended jobs, and the page needs the next one to be `%1`.
   await shell.run("kill $(jobs -p); wait; disown -a; unset MERIDIAN_ENDPOINTS");
-  await type({ command: `mkdir ${at(tutorial)} && cd ${at(tutorial)}`, output: [] });
+  await type({ command: `mkdir -p ${at(tutorial)} && cd ${at(tutorial)}`, output: [] });
   const file = at(`${tutorial}/fleet.yaml`);
   writeFileSync(file, block(`${tutorial}.md`, "1. Describe the platform"));
   return file;

@@ -18,7 +18,7 @@ test.for(["configuration", "certificates", "revocation", "tokens"])(
   },
 );
 
-test.for(["three-regions", "operating/fleet-file", "operating/tokens"])(
+test.for(["build/three-regions", "operating/fleet-file", "operating/tokens"])(
   "a fleet file accepts the settings in %s.md",
   (name) => {
     for (const text of completed(`${name}.md`, fleet)) {

@@ -8,7 +8,7 @@ import { parse, stringify } from "yaml";
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
 import { exchangesOf, sectionOf } from "./transcript.ts";
 
-const tutorial = "three-regions.md";
+const tutorial = "build/three-regions.md";
 
 test("a new user gets three regions with TLS, which survive the loss of one", async () => {
   writeFileSync(at("fleet.yaml"), block(tutorial, "1. Describe the platform"));
