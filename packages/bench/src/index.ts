@@ -47,6 +47,7 @@ export {
   type Markers,
   markdownOf,
   replaceMarked,
+  tableOf,
 } from "./report/markdown.ts";
 export { reportOf, type Report } from "./report/report.ts";
 export { sectionsOf } from "./report/sections.ts";

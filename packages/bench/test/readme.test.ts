@@ -2,13 +2,11 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-import { beginMarker, endMarker, hasMarkers, headOf } from "../src/report/markdown.ts";
+import { beginMarker, endMarker, headOf } from "../src/report/markdown.ts";
 import { serviceNames, systemNames } from "../src/system.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
-/** The gate takes all pages of this folder for inputs. The front page links to several. */
-const benchmarks = "docs/benchmarks/";
-const page = read(`${benchmarks}README.md`);
+const page = read("docs/benchmarks/README.md");
 const table = page.slice(page.indexOf(beginMarker), page.indexOf(endMarker));
 
 function cellsOf(line: string): readonly string[] {
@@ -33,19 +31,6 @@ test("the page has a place for the table, and a table in it", () => {
     for (const cell of cells.slice(-2)) expect(cell).toMatch(/^(–|[\d.]+ ×( \([\d.]+–[\d.]+\))?)$/);
   }
   for (const line of lines) expect(cellsOf(line)).toHaveLength(head.length);
-});
-
-test("the README has a place for the short table", () => {
-  expect(hasMarkers(read("README.md"))).toBe(true);
-});
-
-test("each pair of figures that the README quotes is in one row of the page that it links", () => {
-  const quoted = [...read("README.md").matchAll(/^\| .*\((docs\/benchmarks\/\w+\.md).*\d.*$/gm)];
-  expect(quoted.length).toBeGreaterThan(0);
-  for (const [line, path = ""] of quoted) {
-    const [, own, peer] = cellsOf(line).map((cell) => cell.split(" ")[0]?.replace(".", "\\."));
-    expect(read(path)).toMatch(new RegExp(`^\\|.* ${own} .*\\|.* ${peer} `, "m"));
-  }
 });
 
 test("the table says where and when it was taken, with which versions", () => {

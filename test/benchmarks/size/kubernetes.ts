@@ -171,7 +171,9 @@ export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Si
     await sheet.phase("traffic", () => busy.traffic(size.seconds));
     sheet.note(`seconds of revisions, of ${size.seconds}`, await busy.depth(1));
     await sheet.phase("list", () => busy.list());
-    await sheet.phase("list, 30 s back", () => busy.list(busy.marks.at(-30) ?? busy.marks[0]));
+    await sheet.phase("list at a revision of 30 s ago", () =>
+      busy.list(busy.marks.at(-30) ?? busy.marks[0]),
+    );
     await sheet.phase("snapshot save", async () => {
       using save = etcdctl(busy.at(1).address, "snapshot", "save", file);
       if ((await save.ended) !== 0) sheet.faults.push(save.output);
@@ -218,7 +220,7 @@ async function rebuildUnderLoad(
   };
   await probed(sheet, small, "during a rebuild", () => Promise.all([serves, load()]));
   busy.spared = undefined;
-  sheet.note("new member under load: s", (tookMs ?? NaN) / 1_000);
+  sheet.note("an empty member serves, under load: s", (tookMs ?? NaN) / 1_000);
   sheet.expect("elections during the rebuild", (await client.status()).term - term, 0);
   sheet.expect("seconds of revisions at the new member", await busy.depth(at), busy.marks.length);
 }

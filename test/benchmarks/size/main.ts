@@ -1,5 +1,6 @@
 /** Measures large stores beside etcd and ZooKeeper; see docs/benchmarks/size.md. */
 import { parseArgs } from "node:util";
+import { tableOf } from "@meridian/bench";
 
 import { type Cluster, etcdCluster, meridianCluster, zookeeperCluster } from "./clusters.ts";
 import { measureHour } from "./hour.ts";
@@ -29,6 +30,11 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
+const systemTitles: Readonly<Record<string, string>> = {
+  meridian: "Meridian",
+  zookeeper: "ZooKeeper",
+};
+
 const options = { only: { type: "string" } } as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 const chosen = cases[positionals[0] ?? "tenth"];
@@ -52,8 +58,7 @@ for (const [name, start] of systems) {
   for (const fault of sheet.faults.slice(-5)) console.error(`  ${fault}`);
 }
 const titles = new Set(sheets.flatMap(({ rows }) => [...rows.keys()]));
-console.log(`| | ${systems.map(([name]) => name).join(" | ")} |`);
-console.log(`| - |${" - |".repeat(systems.length)}`);
-for (const title of titles)
-  console.log(`| ${title} | ${sheets.map(({ rows }) => rows.get(title) ?? "").join(" | ")} |`);
+const head = ["", ...systems.map(([name]) => systemTitles[name] ?? name)];
+const lines = [...titles].map((it) => [it, ...sheets.map(({ rows }) => rows.get(it) ?? "")]);
+console.log(tableOf([head, ...lines]));
 process.exit(sheets.some(({ faults }) => faults.length > 0) ? 1 : 0);

@@ -36,7 +36,9 @@ export class Sheet {
   }
 
   note(what: string, ...figures: readonly number[]): void {
-    const texts = figures.map((it) => it.toFixed(it >= 100 || Number.isInteger(it) ? 0 : 1));
+    const texts = figures.map((it) =>
+      it.toLocaleString("en-US", { maximumFractionDigits: it >= 100 ? 0 : 1 }),
+    );
     this.rows.set(what, texts.join(" / "));
     console.error(`  ${what}: ${this.rows.get(what)}`);
   }
@@ -82,12 +84,12 @@ export class Sheet {
       await check(what);
     };
     await member.restart();
-    await time("restarted member");
+    await time("a member restarts");
     await this.#cluster.wipe(at);
     member.start();
-    await time("new member");
+    await time("an empty member serves");
     await Promise.all(members.map((it) => it.kill()));
     for (const each of members) each.start();
-    await time("all three killed");
+    await time("all three start after a kill");
   }
 }
