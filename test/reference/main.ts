@@ -1,6 +1,7 @@
 /**
  * `npm run reference`: writes docs/reference from the definitions in the code. With `--check`, it
- * writes nothing, and exits with 1 if a page is out of date. The packages must be built.
+ * writes nothing, and exits with 1 if a page is out of date. The packages must be built. A page
+ * that has neither a template nor the notice is written by hand, and stays as it is.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -56,8 +57,14 @@ async function page(name: string, sections: Sections): Promise<string> {
   return code;
 }
 
+function generatedPages(): string[] {
+  return readdirSync(folder).filter((name) =>
+    readFileSync(join(folder, name), "utf8").includes(notice),
+  );
+}
+
 function check(): void {
-  const present = readdirSync(folder);
+  const present = generatedPages();
   const stale = [...new Set([...wanted.keys(), ...present])].filter((name) => {
     return !present.includes(name) || readFileSync(join(folder, name), "utf8") !== wanted.get(name);
   });
@@ -68,7 +75,7 @@ function check(): void {
 }
 
 function write(): void {
-  for (const name of readdirSync(folder)) rmSync(join(folder, name));
+  for (const name of generatedPages()) rmSync(join(folder, name));
   for (const [name, text] of wanted) writeFileSync(join(folder, name), text);
   process.stdout.write(`wrote ${wanted.size} pages to docs/reference\n`);
 }
