@@ -196,13 +196,12 @@ export interface CreateTraits {
   readonly ttlMs?: number | undefined;
   /**
    * Sequence number of the znode's first sequential child. It must be below 2^30, and defaults to
-   * 0. Containers and eventual zones reject this option with UNSUPPORTED. Servers that run earlier
-   * releases ignore it, so `cversion` stays 0.
+   * 0. Containers and eventual zones reject this option with UNSUPPORTED.
    */
   readonly sequenceStart?: number | undefined;
   /**
    * Version of a znode that takes the place of one elsewhere. It defaults to 0. Eventual and
-   * provisional writes reject it with UNSUPPORTED. Servers that run earlier releases ignore it.
+   * provisional writes reject it with UNSUPPORTED.
    */
   readonly versionStart?: number | undefined;
   /** Creates missing ancestors in the same transaction, as empty persistent znodes. */

@@ -191,7 +191,7 @@ export class BookmarkEvent extends StreamEvent {
   readonly ages: ReadonlyMap<string, number>;
   /**
    * The server's clock when it measured `ages`, in milliseconds since 1970. Undefined without
-   * `onInventory`, and from servers that run earlier releases.
+   * `onInventory`.
    */
   readonly timeMs: number | undefined;
   /** For each cluster in `ages`, the index up to which its changes have been reported. */

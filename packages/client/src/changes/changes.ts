@@ -67,7 +67,7 @@ export interface ChangesOptions {
   /**
    * Receives the zones that the stream omits and the conflict journal, for use in backups. It is
    * called before the first change event, and again whenever the zones or the journal change, ahead
-   * of any unread events. Servers that run earlier releases never trigger it.
+   * of any unread events.
    */
   readonly onInventory?: ((inventory: Inventory) => void) | undefined;
   /**

@@ -224,14 +224,14 @@ export interface IStatusResponse {
   readonly loopDelayMaxUs: number;
   /**
    * Upper bound on the age of the node's data of its own cluster: at least 1, and 2^40 if the node
-   * has not caught up since it started. 0 if the node's release does not report it.
+   * has not caught up since it started.
    */
   readonly ageMs: number;
   /** Regional members only: clusters that the region follows, but has no mirror of yet. */
   readonly unmirrored: readonly string[];
   /** How far the machine's clock is ahead of the time that the member trusts; negative if behind. */
   readonly clockAheadMs: number;
-  /** The member's longest election timeout; 0 if its release does not report it. */
+  /** The member's longest election timeout. */
   readonly electionMs: number;
   /**
    * How long an idle leader may be silent before the member suspects it; 0 if the member waits for
@@ -258,7 +258,7 @@ export interface IStatusResponse {
   readonly backends: readonly IBackendStatus[];
   /** Edges with a memory limit only: the subtrees that the edge holds. */
   readonly parts: readonly string[];
-  /** Minimum severity that the node logs. Empty if its release does not report it. */
+  /** Minimum severity that the node logs. */
   readonly logLevel: string;
   /** Whether the node encrypts its data on disk. */
   readonly encrypted: boolean;
@@ -274,7 +274,7 @@ export interface IStatusResponse {
   readonly damagesFound: number;
   /** The site that holds leadership, or empty. No other site takes over by itself. */
   readonly heldBy: string;
-  /** Members only: version of the zone table. 0 if the node's release does not report it. */
+  /** Members only: version of the zone table. */
   readonly zonesVersion: number;
   /** What has become of the strict reads that this node's mirrors were asked for. */
   readonly strictReads: IStrictReadCounts | undefined;
@@ -1541,7 +1541,7 @@ export function readMemberProgress(r: Reader): IMemberProgress {
 export interface ITopologyRequest {
   /**
    * Whether the caller can route to groups. If false, the response omits their members, which
-   * clients of earlier releases would take for regions, and the mirrors of their zones.
+   * the caller would take for regions, and the mirrors of their zones.
    */
   readonly withGroups: boolean;
 }
@@ -1590,7 +1590,7 @@ export interface ITopologyResponse {
   readonly platform: string;
   /** The regions through which each cluster may be reached. See the Detour service. */
   readonly detours: readonly IDetourRegions[];
-  /** The address that the responding node advertises. Empty from older releases. */
+  /** The address that the responding node advertises. */
   readonly advertised: string;
 }
 /** Codec of TopologyResponse. */
@@ -4113,9 +4113,9 @@ export interface IDoorsResponse {
   readonly platformName: string;
   /** A digest of `doors` and of each other setting that the node runs with, by key. */
   readonly settingDigests: Readonly<Record<string, string>>;
-  /** Whether the node has no `tls`. An earlier release does not say. */
+  /** Whether the node has no `tls`. */
   readonly lacksTls: boolean;
-  /** Whether the node has no `doors.certificates`. An earlier release does not say. */
+  /** Whether the node has no `doors.certificates`. */
   readonly lacksDoorCertificates: boolean;
   /** What the node knows of each store, if that was asked for. */
   readonly stores: IStoreReports | undefined;
@@ -5030,12 +5030,9 @@ export interface IUsageResponse {
   readonly growth: readonly IGrowthSample[];
   /** Memory limit of the process. Set only with `growth`. */
   readonly memoryMaxBytes: number;
-  /** Errors, latency and disk space. Absent if the node's release does not report them. */
+  /** Errors, latency and disk space. */
   readonly vitals: INodeVitals | undefined;
-  /**
-   * The bounds at which the member refuses writes that add data. Set only with `growth`; empty if
-   * the node's release does not report them.
-   */
+  /** The bounds at which the member refuses writes that add data. Set only with `growth`. */
   readonly bounds: readonly IGrowthBound[];
 }
 /** Codec of UsageResponse. */
@@ -7297,10 +7294,7 @@ export interface IRemoveStoreRequest {
   readonly name: string;
   /** Whether its data, zone and quota are deleted too. */
   readonly deleteData: boolean;
-  /**
-   * If set, the call fails with BAD_VERSION unless the store of that name has this `id`. Release
-   * 0.5.0 ignores it.
-   */
+  /** If set, the call fails with BAD_VERSION unless the store of that name has this `id`. */
   readonly storeId: string;
 }
 /** Codec of RemoveStoreRequest. */
@@ -7408,7 +7402,7 @@ export interface IRestoreStoreRequest {
   readonly commit: IRestoreCommit | undefined;
   /** Drops the content, unless it has been committed. */
   readonly cancel: IRestoreCancel | undefined;
-  /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.5.0 refuses it. */
+  /** Runs the checks of a `begin` or a `part`, and changes nothing. */
   readonly check: IRestoreCheck | undefined;
   /**
    * Keeps the servers from choosing the `port` of a store that a backup does not bring back. It
@@ -7417,7 +7411,7 @@ export interface IRestoreStoreRequest {
   readonly retire: IStore | undefined;
   /**
    * If set, the step fails with BAD_VERSION unless the store of that name has this `id`. Leave it
-   * empty if the restore creates the store. Release 0.5.0 ignores it.
+   * empty if the restore creates the store.
    */
   readonly storeId: string;
 }
