@@ -107,7 +107,7 @@ const answering: readonly Difference[] = [
   },
 ];
 
-/** All known differences. `docs/front-doors/etcd.md` gives their counts. */
+/** All known differences. `docs/reference/etcd-door.md` gives their counts. */
 export const differences: readonly Difference[] = [...literal, ...reaching, ...answering];
 
 /** Further differences of a door in another region than the members. */
