@@ -20,6 +20,8 @@ import { SwitchingService } from "./switching-service.ts";
 
 /** How long the calls that were forwarded before a store came to the door's cluster may take. */
 const lingerMs = 8_000;
+/** How long a node that stops waits for the door's contenders to leave their queues. */
+const dismissalMs = 2_000;
 
 /** The dependencies and settings of a door. */
 export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "random" | "clock"> {
@@ -135,6 +137,20 @@ export class EtcdDoor {
     const uses = this.#service instanceof Relay ? undefined : this.#service?.uses();
     return this.#port.clients().map((client) => {
       return { ...client, requests: 0, watches: 0, ...uses?.get(client.address) };
+    });
+  }
+
+  /**
+   * Takes the clients that wait in `Lock` or `Campaign` out of their queues, as etcd does when it
+   * stops. Call this before `close`, while the node can still write.
+   */
+  retire(): Promise<void> {
+    const service = this.#switching ?? this.#service;
+    // The member that serves a relayed connection withdraws its waiters when that ends.
+    if (service === undefined || service instanceof Relay) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const stopTimer = this.#options.clock.after(dismissalMs, resolve);
+      service.handlers.dismissWaiters().finally(stopTimer).then(resolve, reject);
     });
   }
 

@@ -16,7 +16,7 @@ import { LeaseService } from "./lease/lease.ts";
 import { LeaseAccess } from "./lease/lease-access.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
-import { type Contender, wholeOf, withTurns } from "./recipes/turns.ts";
+import { type Contender, type TurnHandlers, wholeOf, withTurns } from "./recipes/turns.ts";
 import { WithheldKeys } from "./moved/withheld-keys.ts";
 import type { RangeRequest } from "./protocol/messages.ts";
 import {
@@ -27,7 +27,7 @@ import {
   type UnaryName,
 } from "./protocol/rules.ts";
 import { moved, refusal } from "./protocol/status.ts";
-import type { Caller, Handlers, StreamCall, StreamHandler, UnaryHandler } from "./server/call.ts";
+import type { Caller, StreamCall, StreamHandler, UnaryHandler } from "./server/call.ts";
 import { Snapshots } from "./snapshot/snapshot.ts";
 import type { Store } from "./store/store.ts";
 import type { WatchHub } from "./watch/watch-hub.ts";
@@ -50,7 +50,7 @@ export interface ServiceParts {
 }
 
 /** Handlers for all supported etcd methods. Each call passes through the node's pipeline. */
-export function handlersOf(parts: ServiceParts): Handlers {
+export function handlersOf(parts: ServiceParts): TurnHandlers {
   const { store, hub, members, random, wallMs, onCall } = parts;
   const book = new AccountBook(store);
   const withheld = new WithheldKeys(store, store.node.place.region);

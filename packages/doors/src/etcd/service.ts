@@ -6,7 +6,7 @@ import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
 import { moved, unreadable, refusal } from "./protocol/status.ts";
-import type { Handlers } from "./server/call.ts";
+import type { TurnHandlers } from "./recipes/turns.ts";
 import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
 import { pagesOf } from "./server/pages.ts";
@@ -47,7 +47,7 @@ const reachMs = 1_000;
 
 /** Implements etcd's services for the keys below one root. Connections may come from any door. */
 export class EtcdService {
-  readonly handlers: Handlers;
+  readonly handlers: TurnHandlers;
   readonly pages: Pages;
   readonly #store: Store;
   /** Whether the service has ended, because its store has moved away or is gone. */

@@ -1,5 +1,5 @@
 import { isMoved } from "./protocol/status.ts";
-import { withTurns } from "./recipes/turns.ts";
+import { type TurnHandlers, withTurns } from "./recipes/turns.ts";
 import type { Caller, Handlers, StreamHandler, UnaryHandler } from "./server/call.ts";
 import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
@@ -18,7 +18,7 @@ export interface StoreService {
  * old home has turned back goes to the new one. A stream ends, and its client opens it again.
  */
 export class SwitchingService {
-  readonly handlers: Handlers;
+  readonly handlers: TurnHandlers;
   readonly #protocols: Protocols;
   readonly #connections = new Set<Connection>();
   readonly #closed = new AbortController();

@@ -53,6 +53,8 @@ export interface OpenDoor {
     readonly address: string;
     clients(): readonly Encodable<IDoorClient>[];
     change(plan: DoorPlan & { readonly security: PortSecurity }): Promise<void>;
+    /** Ends the calls that would leave something behind if the door just closed. */
+    retire?(): Promise<void>;
     close(): Promise<void>;
   };
 }

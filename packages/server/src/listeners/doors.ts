@@ -71,6 +71,11 @@ export class Doors {
     return this.#all.flatMap(({ plan, door }) => (plan.system === "etcd" ? door.clients() : []));
   }
 
+  /** Prepares the doors for the node's stop; see `EtcdDoor.retire`. */
+  async retire(): Promise<void> {
+    await Promise.all(this.#all.flatMap(({ door }) => door.retire?.() ?? []));
+  }
+
   /** Disconnects the clients, which fail over to other nodes. */
   async close(): Promise<void> {
     this.#closed.abort();

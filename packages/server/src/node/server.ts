@@ -131,16 +131,21 @@ export async function startServer(
   const retire: Server["retire"] = async (leaving) => {
     isRetired = true;
     grpc.setServing(false);
-    if (member) await retireMember(member, leaving);
+    if (member) await retireMember(member, doors, leaving);
   };
   const hasLeader = (): boolean => member?.leader !== undefined;
   return { storage: data?.storage, stop, isReady, hasLeader, retire };
 }
 
 /** The lead moves at once, but callers are served until a last snapshot is complete. */
-async function retireMember(member: GroupMember, leaving: readonly string[]): Promise<void> {
+async function retireMember(
+  member: GroupMember,
+  doors: Doors,
+  leaving: readonly string[],
+): Promise<void> {
   const snapshot = member.replica.shortenReplay();
   if (snapshot) await Promise.all([member.handOver(leaving), snapshot]);
+  await doors.retire();
   await member.retire(leaving);
 }
 

@@ -10,12 +10,11 @@ import { encode } from "../protocol/encode.ts";
 import { loadMemberMethods, type Method } from "../protocol/protocol.ts";
 import { ruleOf } from "../protocol/rules.ts";
 import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
-import { withTurns } from "../recipes/turns.ts";
+import { type TurnHandlers, withTurns } from "../recipes/turns.ts";
 import { refusedPages } from "../relay/refusing.ts";
 import {
   type Caller,
   Encoded,
-  type Handlers,
   lengthOf,
   memoryOf,
   type StreamHandler,
@@ -47,7 +46,7 @@ const statusPath = "/etcdserverpb.Maintenance/Status";
  * A client keeps its connection and its streams when a member of that group is lost.
  */
 export class ForwardingService {
-  readonly handlers: Handlers;
+  readonly handlers: TurnHandlers;
   readonly pages: Pages;
   readonly #tunnels: OwnerTunnels;
   readonly #options: ForwardingOptions;

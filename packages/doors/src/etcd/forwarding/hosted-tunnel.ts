@@ -9,6 +9,7 @@ import { Backlog } from "../server/backlog.ts";
 import {
   admitted,
   type Caller,
+  type Handlers,
   keepOnly,
   lengthOf,
   type StreamCall,
@@ -27,10 +28,9 @@ import { TunnelOutbox } from "./tunnel-outbox.ts";
 /** What a member needs to serve a door's calls. */
 export interface HostParts {
   readonly clock: Clock;
-  readonly service: Pick<
-    EtcdService,
-    "handlers" | "pages" | "revision" | "term" | "reach" | "memberIdOf"
-  >;
+  readonly service: Pick<EtcdService, "pages" | "revision" | "term" | "reach" | "memberIdOf"> & {
+    readonly handlers: Handlers;
+  };
   readonly methods: ReadonlyMap<string, Method>;
   readonly admission: AdmissionControl;
   /** The door's node. Responses name it as their member, as the member list does. */

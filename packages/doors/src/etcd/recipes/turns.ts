@@ -44,6 +44,15 @@ interface Steps {
   readonly closed: AbortSignal;
 }
 
+/** Handlers that include `Lock` and `Campaign`. */
+export interface TurnHandlers extends Handlers {
+  /**
+   * Refuses further calls of both, and ends those that wait. Resolves once they have left their
+   * queues, or have failed to. A key that stayed would block its queue until its lease ends.
+   */
+  dismissWaiters(): Promise<void>;
+}
+
 /** etcd's default TTL for locks and campaigns without a lease. */
 const ttlSeconds = 60;
 /** The number of times that one call joins the queue. Only a tie adds any. */
@@ -66,15 +75,26 @@ const nothing = new Uint8Array(0);
  * 3. A call whose write found the key at the head of the queue never withdraws it.
  * 4. A call wins only while its write is the key's last one. Otherwise it writes the key again.
  */
-export function withTurns(handlers: Handlers, clock: Clock, closed: AbortSignal): Handlers {
+export function withTurns(handlers: Handlers, clock: Clock, closed: AbortSignal): TurnHandlers {
   const steps = { handlers, clock, closed };
   const unary = new Map(handlers.unary);
+  const open = new Map<Turn, Promise<unknown>>();
+  let isDismissing = false;
   for (const isCandidate of [false, true]) {
-    unary.set(methodPathOf(wholeOf(isCandidate)), (request: TurnRequest, caller) =>
-      new Turn(steps, caller).take(request, isCandidate),
-    );
+    unary.set(methodPathOf(wholeOf(isCandidate)), (request: TurnRequest, caller) => {
+      if (isDismissing) return Promise.reject(refusal("stopped"));
+      const turn = new Turn(steps, caller);
+      const answer = turn.take(request, isCandidate).finally(() => open.delete(turn));
+      open.set(turn, answer);
+      return answer;
+    });
   }
-  return { unary, streams: handlers.streams };
+  const dismissWaiters = async (): Promise<void> => {
+    isDismissing = true;
+    for (const turn of open.keys()) turn.dismiss();
+    await Promise.allSettled(open.values());
+  };
+  return { unary, streams: handlers.streams, dismissWaiters };
 }
 
 /** The method that a contender's client has called. */
@@ -93,6 +113,9 @@ class Turn {
   readonly #caller: Caller;
   /** The write that this call must withdraw if it does not win. */
   #written: Contender | undefined;
+  #isDismissed = false;
+  /** Ends the call's wait behind other keys. */
+  #interrupt: ((error: Error) => void) | undefined;
 
   constructor(steps: Steps, caller: Caller) {
     this.#steps = steps;
@@ -115,6 +138,12 @@ class Turn {
       if (!isMoved(error)) await this.#giveUp(error);
       throw error;
     }
+  }
+
+  /** Makes the call leave the queue instead of waiting. A write under way may still win. */
+  dismiss(): void {
+    this.#isDismissed = true;
+    this.#interrupt?.(refusal("stopped"));
   }
 
   async #grant(): Promise<Int64> {
@@ -163,14 +192,18 @@ class Turn {
     this.#written = place.is_new || place.is_behind || place.is_tied ? written : undefined;
     if (!place.is_behind) return place;
     if (this.#caller.isGone()) throw refusal("timeout");
-    return await this.#step<Place>("meridian.door.Turns/Await", written);
+    if (this.#isDismissed) throw refusal("stopped");
+    return await new Promise<Place>((resolve, reject) => {
+      this.#interrupt = reject;
+      this.#step<Place>("meridian.door.Turns/Await", written).then(resolve, reject);
+    });
   }
 
   /** Leaves the queue. While the store is unavailable, the client does not wait for that. */
   async #giveUp(cause: unknown): Promise<void> {
     // The client gets the error that has ended its call. A key that stays ends with its lease.
     const left = this.#withdraw().catch(() => undefined);
-    if (this.#caller.isGone() || !isPassing(cause)) await left;
+    if (this.#caller.isGone() || this.#isDismissed || !isPassing(cause)) await left;
   }
 
   async #withdraw(tries: number = 1): Promise<void> {

@@ -1,13 +1,14 @@
 import { expect, test, vi } from "vitest";
 import { methodPathOf } from "../../../src/etcd/protocol/rules.ts";
 import { EtcdError, refusal, StatusCode } from "../../../src/etcd/protocol/status.ts";
-import { withTurns } from "../../../src/etcd/recipes/turns.ts";
+import { type TurnHandlers, withTurns } from "../../../src/etcd/recipes/turns.ts";
 import type { UnaryHandler } from "../../../src/etcd/server/call.ts";
 import { callerAt } from "../support/door-node.ts";
 import { HandlerClient, threeSites } from "../support/sites.ts";
 
 const name = Buffer.from("/busy");
 const keyOf = (lease: number): Buffer => Buffer.from(`/busy/${lease.toString(16)}`);
+const dismiss = ({ handlers }: HandlerClient) => (handlers as TurnHandlers).dismissWaiters();
 type Step = "Enqueue" | "Await" | "Withdraw";
 
 /** Starts a cluster at whose leader `count` leases, numbered from 1, ask for one lock. */
@@ -183,4 +184,61 @@ test.for(["Enqueue", "Await"] as const)("a member without %s gets the whole call
   );
   await unlock(1);
   expect(holders()).toEqual(["1 holds", "2 holds"]);
+});
+
+test("a door that stops withdraws its waiters, and keeps its holder's key", async () => {
+  const { leader, follower, settled, heard, grant, lock, unlock, keys } = await queued(2);
+  for (const lease of [3, 4]) await grant(lease);
+  await lock(0);
+  await lock(3, follower);
+  await settled(dismiss(leader));
+  await lock(4);
+  expect(heard.slice(1).toSorted()).toEqual(
+    [0, 2, 4].map((lease) => `${lease}: etcdserver: server stopped`),
+  );
+  expect(await keys()).toEqual([1, 3]);
+  await unlock(1);
+  expect(heard.at(-1)).toBe("3 holds");
+});
+
+test.for([
+  [0, "9 holds", [9]],
+  [1, "9: etcdserver: server stopped", [1]],
+] as const)("a door that stops awaits a write behind %i keys", async ([ahead, answer, left]) => {
+  const { settled, heard, grant, lock, keys, delaying } = await queued(ahead);
+  const { door, arrive } = delaying("Enqueue");
+  await grant(9);
+  await lock(9, door);
+  const dismissed = dismiss(door);
+  arrive();
+  await settled(dismissed);
+  expect([await keys(), heard.at(-1)]).toEqual([left, answer]);
+});
+
+test("a door that stops leaves the key of a call that was repeated elsewhere", async () => {
+  const { leader, follower, settled, holders, lock, unlock, keys } = await queued(3);
+  await lock(2, follower);
+  await settled(dismiss(leader));
+  expect(await keys()).toEqual([1, 2]);
+  await unlock(1);
+  expect(holders()).toEqual(["1 holds", "2 holds"]);
+});
+
+test.for([
+  [0, 20],
+  [2, 40],
+] as const)("after %i new leaders, a dead holder has blocked for %i s", async ([changes, due]) => {
+  const { scene, tier, leader, third, settled, holders, grant, lock } = await queued(0);
+  await settled(leader.call("Lease/LeaseGrant", { ID: 1, TTL: 20 }));
+  const sinceMs = scene.clock.nowMs();
+  await lock(1);
+  await grant(2).then(() => lock(2, third));
+  for (let change = 0; change < changes; change += 1) {
+    await scene.run(10_000);
+    await settled(tier.leader!.handOver());
+  }
+  while (holders().length < 2 && scene.clock.nowMs() - sinceMs < 60_000) await scene.run(500);
+  const lateMs = scene.clock.nowMs() - sinceMs - due * 1_000;
+  expect(lateMs).toBeGreaterThan(0);
+  expect(lateMs).toBeLessThan(5_000);
 });
