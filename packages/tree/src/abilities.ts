@@ -32,6 +32,7 @@ export const abilities = [
   "groups",
   "growth",
   "growth-refusals",
+  "guarded-ancestors",
   "guarded-copies",
   "handovers",
   "ipv6-lists",
@@ -123,6 +124,8 @@ export function readableBy(command: Command, lacking: Lacking): Command {
     return withoutUnread({ ...command, hasMirroredParents: true }, lacking);
   if (lacking.has("bounded-sums") && !command.hasUnboundedSums && hasDifferences(command.operation))
     return readableBy({ ...command, hasUnboundedSums: true }, lacking);
+  if (lacking.has("guarded-ancestors") && guardsAncestors(command))
+    return readableBy({ ...command, hasUnguardedAncestors: true }, lacking);
   if (command.decided !== undefined && lacking.has("authorities")) {
     return withoutUnread({ ...command, decided: undefined }, lacking);
   }
@@ -136,6 +139,17 @@ export function readableBy(command: Command, lacking: Lacking): Command {
 export function hasDifferences(operation: Operation): boolean {
   if (operation.kind !== "multi") return false;
   return operation.operations.some((part) => part.kind === "set" && part.base !== undefined);
+}
+
+/** Whether an operation may create missing ancestors, which an ACL can deny. */
+export function makesAncestors(operation: Operation | NodeOperation): boolean {
+  if (operation.kind === "multi") return operation.operations.some(makesAncestors);
+  return operation.kind === "create" && operation.parents;
+}
+
+/** Whether a command may create missing ancestors, and does so only where their ACL permits. */
+export function guardsAncestors({ hasUnguardedAncestors, operation }: Command): boolean {
+  return hasUnguardedAncestors !== true && makesAncestors(operation);
 }
 
 function withoutUnreadFields(given: Command["operation"], lacking: Lacking) {

@@ -61,6 +61,12 @@ export interface Command {
    */
   readonly hasUnboundedSums?: boolean;
   /**
+   * For a create with `parents`, also in a multi: whether a release without the `guarded-ancestors`
+   * ability wrote it, or must be able to apply it. If so, no ACL keeps it from creating ancestors.
+   * Defaults to false.
+   */
+  readonly hasUnguardedAncestors?: boolean;
+  /**
    * For a provisional write: whether a release without the `write-identities` ability wrote it, or
    * must be able to apply it. If so, a znode has only the children that the mirror shows, and the
    * ancestors that the write creates stay absent until it settles. Defaults to false.

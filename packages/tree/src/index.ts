@@ -29,8 +29,10 @@ export {
   abilities,
   type Ability,
   type Lacking,
+  guardsAncestors,
   hasDifferences,
   lackingFor,
+  makesAncestors,
   readableBy,
 } from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";

@@ -6,6 +6,7 @@ import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
+import { refuseAncestors } from "./nodes/ancestor-access.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
 import type { TreeOptions } from "./tree-options.ts";
@@ -175,6 +176,11 @@ export class Tree extends PlacementView {
   /** Returns the refusal of a write that would damage a record below `/meridian`. */
   refuseRecordWrite(operation: Operation, writer: Writer): RecordRefusal | undefined {
     return refuseRecordWrite(this.#state, operation, writer);
+  }
+
+  /** Returns the refusal of a write that would create ancestors where an ACL denies that. */
+  refuseAncestors(operation: Operation, writer: Writer): RecordRefusal | undefined {
+    return refuseAncestors(this.#state, operation, writer);
   }
 
   /** Whether a write might exceed a quota now, without false negatives. `foresee` is exact. */

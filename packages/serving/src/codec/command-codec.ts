@@ -2,9 +2,11 @@ import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
   exceedsFirstBounds,
+  guardsAncestors,
   hasDifferences,
   hasIpv6Address,
   type Lacking,
+  makesAncestors,
   type NodeOperation,
   type Operation,
   readableBy,
@@ -55,7 +57,8 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const dropsInSteps = writesZones(operation) && lacking?.has("stepped-drops") === false;
   const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
   const boundsSums = isBounded(command);
-  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps].includes(true);
+  const guards = guardsAncestors(command);
+  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps, guards].includes(true);
   if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     const rare = {
@@ -63,6 +66,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
       tracksParents,
       parsesIpv6,
       boundsSums,
+      guardsAncestors: guards,
       dropsInSteps,
       decided,
       call,
@@ -118,11 +122,19 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
   const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
   const command = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
+  return withEarlierRules(command, message);
+}
+
+/** Marks a command whose entry lacks a flag that this release would have set. */
+function withEarlierRules(command: Command, message: ICommand): Command {
+  const { operation } = command;
   const hasUnboundedSums =
     operation.kind === "multi" && !message.boundsSums && hasDifferences(operation);
   const summed = hasUnboundedSums ? { ...command, hasUnboundedSums } : command;
+  const hasUnguardedAncestors = !message.guardsAncestors && makesAncestors(operation);
+  const guarded = hasUnguardedAncestors ? { ...summed, hasUnguardedAncestors } : summed;
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
-  return hasFirstBounds ? { ...summed, hasFirstBounds } : summed;
+  return hasFirstBounds ? { ...guarded, hasFirstBounds } : guarded;
 }
 
 function isBounded({ hasUnboundedSums, operation }: Command): boolean {

@@ -7,6 +7,7 @@ import {
   type Operation,
   type Ownership,
   validatePath,
+  type Writer,
   writtenPaths,
   type Zone,
 } from "@meridian/tree";
@@ -74,6 +75,15 @@ export function checkWrite(
     ? refuseDetached(tree, operation)
     : undefined;
   return detached ?? refuseUnsupported(member, operation) ?? tree.refuseSize(operation);
+}
+
+/** Refuses what an ACL denies, but members of an earlier release would apply. */
+export function refuseUnguarded(
+  { tree, lacking }: Pick<ServingNode, "tree" | "lacking">,
+  operation: Operation,
+  writer: Writer,
+): WriteRefusal | undefined {
+  return lacking?.has("guarded-ancestors") ? tree.refuseAncestors(operation, writer) : undefined;
 }
 
 /** Refuses to create a znode whose parent has another home, which would not know of it. */

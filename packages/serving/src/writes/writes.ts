@@ -22,7 +22,7 @@ import { refuseOutside } from "../residency.ts";
 import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
-import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
+import { checkWrite, encodeWriteRefusal, refuseUnguarded, type WriteRefusal } from "./write-check.ts";
 import { ticketBase } from "../clusters/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */
@@ -121,7 +121,8 @@ export class Writes {
     const { tree } = this.#member;
     const refusal =
       tree.refuseRecordWrite(operation, writer) ??
-      checkWrite(this.#member, operation, () => notAdmitted(this.#member));
+      checkWrite(this.#member, operation, () => notAdmitted(this.#member)) ??
+      refuseUnguarded(this.#member, operation, writer);
     if (refusal !== undefined || !tree.isRestricted) return refusal;
     return refuseOutside(tree, writer.region, () => writtenPaths(operation));
   }

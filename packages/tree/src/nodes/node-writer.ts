@@ -58,7 +58,7 @@ type Create = Extract<NodeOperation, { kind: "create" }>;
 /** The session and identities behind a write. */
 type Issuer = Pick<
   Command,
-  "session" | "owner" | "identities" | "hasFirstBounds" | "hasUnboundedSums" | "parsesIpv6"
+  "session" | "owner" | "identities" | "hasFirstBounds" | "hasUnboundedSums" | "hasUnguardedAncestors" | "parsesIpv6"
 >;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */
@@ -346,7 +346,11 @@ function findParent(
     const refusal =
       state.rules &&
       refuseByRules(state.rules, issuer.identities ?? [], verbFor(path, "create"), path);
-    return refusal ?? insert(state, draft, above, made, shared);
+    const denied =
+      issuer.hasUnguardedAncestors === true
+        ? undefined
+        : refuseIssuer(issuer, above, permission.create);
+    return refusal ?? denied ?? insert(state, draft, above, made, shared);
   });
 }
 

@@ -336,6 +336,8 @@ export interface ICommand {
   readonly dropsInSteps: boolean;
   /** Access control lists match the issuer's IPv6 address as a number, and not only as text. */
   readonly parsesIpv6: boolean;
+  /** A create with `parents` needs the permission to create below its nearest existing ancestor. */
+  readonly guardsAncestors: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -451,6 +453,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.parsesIpv6 !== undefined && m.parsesIpv6 !== false) {
     w.bool(608, m.parsesIpv6);
+  }
+  if (m.guardsAncestors !== undefined && m.guardsAncestors !== false) {
+    w.bool(1208, m.guardsAncestors);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -613,6 +618,7 @@ export function readCommand(r: Reader): ICommand {
   let tracksParentsValue = false;
   let dropsInStepsValue = false;
   let parsesIpv6Value = false;
+  let guardsAncestorsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -663,6 +669,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 608:
         parsesIpv6Value = r.uint32() !== 0;
+        break;
+      case 1208:
+        guardsAncestorsValue = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -798,6 +807,7 @@ export function readCommand(r: Reader): ICommand {
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
       parsesIpv6: parsesIpv6Value,
+      guardsAncestors: guardsAncestorsValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -818,6 +828,7 @@ export function readCommand(r: Reader): ICommand {
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
       parsesIpv6: parsesIpv6Value,
+      guardsAncestors: guardsAncestorsValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -851,6 +862,7 @@ export function readCommand(r: Reader): ICommand {
     tracksParents: tracksParentsValue,
     dropsInSteps: dropsInStepsValue,
     parsesIpv6: parsesIpv6Value,
+    guardsAncestors: guardsAncestorsValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
