@@ -63,6 +63,7 @@ export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath, leaseSecondsMax } from "./bounds.ts";
+export { formerStoresPath, parseFormerStores } from "./stores/former-stores.ts";
 export { protectionAgainst } from "./stores/deletion-protection.ts";
 export { doorlessHome, homesWithoutDoor, unmetDoorNeed } from "./stores/door-needs.ts";
 export { faultOfOrder } from "./stores/store-commands.ts";

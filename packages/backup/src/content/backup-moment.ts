@@ -1,8 +1,10 @@
 import { InputError, OperatorError } from "@meridian/input";
 import {
   comparePaths,
+  formerStoresPath,
   isWithin,
   type Jumps,
+  parseFormerStores,
   parseStores,
   parseZones,
   shownAt,
@@ -149,7 +151,10 @@ export class BackupMoment {
 
   /** The table of stores at the moment, with what remains of deleted ones. */
   get table(): readonly StoreRecord[] {
-    return tableIn(textOf(this.#tables.get(storesPath)));
+    const former = parseFormerStores(textOf(this.#tables.get(formerStoresPath)) ?? "[]");
+    if (typeof former === "string") throw new OperatorError(former);
+    const remains = former.map((it) => ({ ...it, state: "deleted" }) as const);
+    return [...tableIn(textOf(this.#tables.get(storesPath))), ...remains];
   }
 
   /** @throws {OperatorError} if no store had the name. */
@@ -195,7 +200,7 @@ export class BackupMoment {
       // A snapshot is in tree order, except that its zone table comes first.
       if (position === "" && path !== zonesPath)
         this.#spans.set(file, [this.#spans.get(file)?.[0] ?? path, path]);
-      if (!tablePaths.includes(path)) continue;
+      if (!tablePaths.includes(path) && path !== formerStoresPath) continue;
       this.#tables.set(path, node);
       if (position === "") this.#firstTables.set(path, node);
       if (path === storesPath) this.#noteStores(node, position === "" ? 0 : timeMs);

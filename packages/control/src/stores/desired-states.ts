@@ -21,6 +21,7 @@ import { prefixesBelow } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
+import { unfinishedIn, withFormer } from "./former-stores.ts";
 import { allows, DoorsAsked, type NodeDoors } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
 import { named, undone, unrestored, withRecords, withRetiredPort } from "./store-edits.ts";
@@ -91,6 +92,11 @@ export class DesiredStates {
         if (!isUnreachable(error)) throw error;
       });
     await this.#edit((tree) => {
+      const left = deleteData ? unfinishedIn(tree).find((it) => it.id === id) : undefined;
+      if (left !== undefined) {
+        refuseSplit(tree, left);
+        return { ...withRecords(tree, id, left), ...withFormer(tree, left, "deleted") };
+      }
       const old = find(tree);
       if (old === undefined || old.state === "deleting") return undefined;
       if (old.state === "creating" && !deleteData)

@@ -19,12 +19,13 @@ import {
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { EarlierFormat } from "./earlier-format.ts";
+import { howToFinish } from "./former-stores.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
 import { askHome, measureStore, sendWork, sendWorkTo } from "./store-messages.ts";
 import { doorFields, fieldsIn } from "./store-settings.ts";
-import { readStores, viewsOf } from "./store-views.ts";
+import { readStores, readUnfinished, viewsOf } from "./store-views.ts";
 
 type View = Encodable<IStore>;
 
@@ -54,10 +55,16 @@ export class StoreCall {
   }
 
   async list({ name, withRemoved }: IStoresRequest): Promise<readonly View[]> {
-    const shown = (await this.#table())
+    const table = await this.#table();
+    const left = await readUnfinished(this.#context, table);
+    const shown = [...table, ...left]
       .filter(({ state }) => state !== "deleted" && (withRemoved || state !== "removed"))
       .sort((a, b) => a.name.localeCompare(b.name));
-    return await this.#views(name ? [named(shown, name)] : shown);
+    const views = await this.#views(name ? [named(shown, name)] : shown);
+    return views.map((view) => {
+      const own = left.filter((it) => it.name === view.name).map(howToFinish);
+      return { ...view, faults: [...(view.faults ?? []), ...own] };
+    });
   }
 
   async create(create: IStore): Promise<View> {
@@ -125,7 +132,9 @@ export class StoreCall {
 
   async #removable(remove: IRemoveStoreRequest): Promise<StoreRecord> {
     const { name, deleteData } = remove;
-    const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
+    const table = await this.#table();
+    const all = [...table, ...(await readUnfinished(this.#context, table))];
+    const known = all.filter(({ state }) => deleteData || state !== "removed");
     const old = meant(known, remove);
     if (old.state === "deleting" && !deleteData)
       throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);

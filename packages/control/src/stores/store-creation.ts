@@ -11,6 +11,7 @@ import { type IStore, MeridianError, missing } from "@meridian/wire";
 import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
+import { formerStores, howToFinish, portHolders, unfinishedIn } from "./former-stores.ts";
 import type { NodeDoors } from "./node-doors.ts";
 import { recordsMax, withRecords, withZone } from "./store-edits.ts";
 import { choosePort } from "./store-ports.ts";
@@ -37,8 +38,9 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   const protocol = spec.protocol as "etcd" | "zookeeper";
   const revives = revivedBy(records, { name, root, protocol }, restore === undefined);
   const others = records.filter((it) => it !== revives);
-  const isFree = revives?.name === name && others.every(({ port }) => port !== revives.port);
-  const port = choosePort(spec.port || (isFree ? revives.port : 0), table, nodes);
+  refuseUnfinished(tree, { name, root });
+  const ownPort = portToRegain(tree, { name, root, protocol }, revives);
+  const port = choosePort(spec.port || ownPort, portHolders(tree), nodes);
   // A door of an earlier store of this name must not pass for one of the new store.
   const version = 1 + Math.max(0, ...table.map((it) => (it.name === name && it.version) || 0));
   const autoCompaction = firstCompaction(revives, spec, around.compaction);
@@ -48,7 +50,7 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   if (fault !== undefined) throw refused(fault);
   const hadZone = tree.ownership(root).zone.prefix === root;
   const hasPast = tree.stat(root) !== undefined || table.some((it) => areNested(it.root, root));
-  const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: spec.port === 0 && !isFree };
+  const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: spec.port === 0 && ownPort === 0 };
   const [now, later] = hadZone ? ["", { strictReads: spec.strictReads }] : [spec.strictReads, {}];
   const record = {
     ...store,
@@ -65,6 +67,28 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
 /** The root of a new store. */
 export function rootOf({ name, root }: Pick<IStore, "name" | "root">): string {
   return root || `/stores/${name}`;
+}
+
+/** Keeps a new store from the keys that an interrupted deletion has left. */
+function refuseUnfinished(tree: Tree, { name, root }: Pick<StoreRecord, "name" | "root">): void {
+  const old = unfinishedIn(tree).find((it) => it.name === name || areNested(it.root, root));
+  if (old === undefined) return;
+  const message = `store ${old.name} at ${old.root} is still being deleted: ${howToFinish(old)}`;
+  throw old.name === name ? new MeridianError("NODE_EXISTS", message) : refused(message);
+}
+
+/** The port of a removed store that returns with its name and its data, if that is free; else 0. */
+function portToRegain(
+  tree: Tree,
+  { name, root, protocol }: Pick<StoreRecord, "name" | "root" | "protocol">,
+  revives: StoreRecord | undefined,
+): number {
+  const { table, records } = tree.stores;
+  const isKept = (it: StoreRecord): boolean =>
+    it.state === "removed" && it.root === root && it.protocol === protocol;
+  const old = revives ?? formerStores(tree).find(isKept);
+  const others = revives ? records.filter((it) => it !== revives) : table;
+  return old?.name === name && others.every(({ port }) => port !== old.port) ? old.port : 0;
 }
 
 /** Any tenant may have written to a root before it became private, so an admin must name it. */

@@ -11,6 +11,7 @@ import { MeridianError } from "@meridian/wire";
 import type { ZoneChange } from "@meridian/zones";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
+import { portHolders } from "./former-stores.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import {
   hasDataAlready,
@@ -124,7 +125,7 @@ export class StoreReconciler {
     const refusals = await asked.refusalsOf(record);
     if (record.creation?.isPortChosen && refusals.some((it) => it.endsWith(portInUse(port)))) {
       const nodes = await asked.all();
-      const other = portAfter(port, this.#context.member.tree.stores.table, nodes);
+      const other = portAfter(port, portHolders(this.#context.member.tree), nodes);
       const version = (record.version ?? 0) + 1;
       if (other) return await this.#write(attempt, { ...record, port: other, version });
     }

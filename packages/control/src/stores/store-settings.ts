@@ -11,6 +11,7 @@ import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 import type { NodeDoors } from "./node-doors.ts";
 import { remainsOf, withQuota, withRecords, withZone } from "./store-edits.ts";
+import { portHolders } from "./former-stores.ts";
 import { choosePort } from "./store-ports.ts";
 
 /** The settings that a store's record has. Its quota and its zone have the others. */
@@ -100,7 +101,7 @@ export function withSettings(
   const { id, name, root, state, version = 0 } = old;
   if (state !== "serving" && state !== "restoring")
     throw blocked(`store ${name} is ${state}, and cannot be changed`);
-  const port = fields.includes("port") ? choosePort(spec.port, tree.stores.table, nodes) : old.port;
+  const port = fields.includes("port") ? choosePort(spec.port, portHolders(tree), nodes) : old.port;
   const record = { ...old, ...settingsIn(spec, fields), port, version: version + 1 };
   const fault = faultOfStore(
     record,
