@@ -14,6 +14,33 @@ async function withTemplate(prefix: string) {
   return scene;
 }
 
+test("a znode that was created with `parents` has a parent", async () => {
+  const { client, done, run } = await withTemplate("/z/{region}/logs");
+  await done(client.create("/z/blue/logs", "1", { parents: true }));
+  await run(3_000);
+  expect((await done(client.get("/z/blue/logs", strict))).text).toBe("1");
+  const { exists } = await done(client.exists("/z/blue", strict));
+  expectKnownIssue("A znode under a template can lack its parent", exists, {
+    right: true,
+    wrong: false,
+  });
+});
+
+test("a znode with a child in a template cannot be deleted", async () => {
+  const { client, done, run } = await withTemplate("/z/{region}/logs");
+  await done(client.create("/z/blue"));
+  await done(client.create("/z/blue/logs", "1", { parents: true }));
+  await run(3_000);
+  const outcome = await done(client.delete("/z/blue")).then(
+    () => "deleted",
+    ({ code }: { code: string }) => code,
+  );
+  expectKnownIssue("A znode under a template can lack its parent", outcome, {
+    right: "NOT_EMPTY",
+    wrong: "deleted",
+  });
+});
+
 test("a Stat counts a child that has another home", async () => {
   const { client, done, run } = await withTemplate("/z/{region}");
   const before = await done(client.get("/z", strict));

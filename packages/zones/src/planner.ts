@@ -67,8 +67,7 @@ export function planChange(
       refusal:
         refusalOf(old, now, [before.zone, after.zone]) ??
         orphanedStore(now, before.zone) ??
-        liftedByTemplate(old, path, after) ??
-        detachedByRemoval(old, now, path, regions),
+        liftedByTemplate(old, path, after),
     };
   });
 }
@@ -180,22 +179,6 @@ function liftedByTemplate(old: ZoneTable, path: string, after: Ownership): strin
     (before.zone.acks !== undefined && acks === undefined);
   const remedy = `run \`meridian zone put ${path}\` first`;
   return isLifted ? `it would lose the protection of ${before.zone.prefix}: ${remedy}` : undefined;
-}
-
-/** The root of a removed zone stays as a znode, and the home of its parent would not know it. */
-function detachedByRemoval(
-  old: ZoneTable,
-  now: ZoneTable,
-  path: string,
-  regions: readonly string[],
-): string | undefined {
-  const { zone, cluster } = old.ownership(path);
-  if (zone.prefix !== path || path.includes(regionTemplate)) return undefined;
-  const root = now.ownership(path).cluster === cluster && now.detachedRoot(path, regions);
-  if (!root) return undefined;
-  const { prefix } = now.ownership(root).zone;
-  const harm = `${root} could lose its parent, which has another home than ${prefix}`;
-  return `${harm}: keep the zone, or remove that template first`;
 }
 
 /** Only a zone's entry says which cluster counts the revisions of its etcd stores. */

@@ -140,23 +140,6 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
       .map(({ zone }) => this.#ownershipIn(zone, regionTemplate));
   }
 
-  /**
-   * The root of a template at or above a path, if another home could delete that root's parent, or
-   * may never have had it. That is so at `/teams/blue/logs` in `/teams/{region}/logs`, since the
-   * table implies the znodes in between only for the names of regions.
-   */
-  detachedRoot(path: string, regions: readonly string[]): string | undefined {
-    if (!this.hasOpenTemplates) return undefined;
-    const { zone, prefix: root, cluster } = this.ownership(path);
-    const names = zone.prefix.split("/");
-    const place = names.indexOf(regionTemplate);
-    if (!isOpenTemplate(zone) || regions.includes(root.split("/")[place] ?? "")) return undefined;
-    if (this.zones.some(({ prefix }) => covers(root, prefix))) return undefined;
-    const parent = parentOf(root);
-    if (this.ownership(parent).cluster === cluster) return this.detachedRoot(parent, regions);
-    return place === names.length - 1 ? undefined : root;
-  }
-
   /** Whether a region serves the strict reads of any zone of an owner. */
   isReader(region: string, owner: string): boolean {
     return [...this.local.values()].some((it) => it.owner === owner && isReadIn(it.zone, region));

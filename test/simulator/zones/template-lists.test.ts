@@ -39,17 +39,13 @@ test.each([...pairs, [homeIn(a), strict], [inGroup, strict]])(
 );
 
 test.each([homeIn(b), { consistency: "eventual" }])(
-  "a template in %j takes no znode whose parent has another home",
+  "a template in %j takes a znode whose parent has just been created at another home",
   async (template) => {
-    const { at, done } = await withTemplate(strict, template, "/z/{region}/x");
-    const refusal = /UNSUPPORTED.*run `meridian zone put \/z\/blue\/x` first/;
-    const parents = { parents: true };
-    await expect(done(at(b).create("/z/blue/x", "", parents))).rejects.toThrow(refusal);
-    await done(at(b).create("/z/blue/y", "", parents));
-    await expect(done(at(b).create("/z/blue/x/deep", "", parents))).rejects.toThrow(refusal);
-    const multi = at(b).multi([{ kind: "create", path: "/z/blue/x" }]);
-    await expect(done(multi)).rejects.toThrow(refusal);
-    expect((await done(at(a).children("/z/blue"))).names).toEqual(["y"]);
+    const { at, done, link } = await withTemplate(strict, template, "/z/{region}/x");
+    link("global", b, { delayMs: 500 });
+    await done(at(a).create("/z/blue/y", "", { parents: true }));
+    await done(at(b).create("/z/blue/x", "", { parents: true }));
+    expect((await done(at(a).children("/z/blue"))).names).toEqual(["x", "y"]);
     await done(at(b).create(`/z/${c}/x/deep`));
   },
 );
@@ -63,7 +59,7 @@ test("a template with its parent's home takes any name, and keeps that home", as
     );
 });
 
-test("a zone of its own ties such a znode to its parent, for as long as the template", async () => {
+test("a zone of its own ties such a znode to its parent", async () => {
   const { at, client, done, run } = await withTemplate(strict, homeIn(b), "/z/{region}/x");
   await done(client.zones.put("/z/blue/x", {}));
   await run(2_000);
@@ -71,7 +67,7 @@ test("a zone of its own ties such a znode to its parent, for as long as the temp
   const { names, stat } = await done(at(a).children("/z/blue"));
   expect([names, stat.numChildren]).toEqual([["x"], 1]);
   await expect(done(client.delete("/z/blue"))).rejects.toThrow(/belongs to the zone table/);
-  await expect(done(client.zones.remove("/z/blue/x"))).rejects.toThrow(/could lose its parent/);
+  await done(client.zones.remove("/z/blue/x"));
 });
 
 test("the Stat of a list counts the children that have another home", async () => {

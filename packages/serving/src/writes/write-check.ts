@@ -71,10 +71,7 @@ export function checkWrite(
     if (refusal === undefined) continue;
     return tree.cluster === "" ? outside() : { ...refusal, part };
   }
-  const detached = tree.holding.zones.hasOpenTemplates
-    ? refuseDetached(tree, operation)
-    : undefined;
-  return detached ?? refuseUnsupported(member, operation) ?? tree.refuseSize(operation);
+  return refuseUnsupported(member, operation) ?? tree.refuseSize(operation);
 }
 
 /** Refuses what an ACL denies, but members of an earlier release would apply. */
@@ -84,23 +81,6 @@ export function refuseUnguarded(
   writer: Writer,
 ): WriteRefusal | undefined {
   return lacking?.has("guarded-ancestors") ? tree.refuseAncestors(operation, writer) : undefined;
-}
-
-/** Refuses to create a znode whose parent has another home, which would not know of it. */
-function refuseDetached(tree: ServingNode["tree"], given: Operation): WriteRefusal | undefined {
-  const operation = given.kind === "provisional" ? given.operation : given;
-  const parts = "operations" in operation ? operation.operations : [operation];
-  for (const [part, written] of parts.entries()) {
-    if (written.kind !== "create" && written.kind !== "put") continue;
-    const root = tree.holding.zones.detachedRoot(written.path, tree.regions);
-    // An earlier release may have created it.
-    if (root === undefined || tree.stat(root) !== undefined) continue;
-    const { prefix } = tree.ownership(root).zone;
-    const cause = `${root} is in ${prefix}, and its parent has another home`;
-    const message = `${cause}: run \`meridian zone put ${root}\` first`;
-    return { code: "UNSUPPORTED", message, part };
-  }
-  return undefined;
 }
 
 /** Whether this region stands in for the owner of a path. One group must settle all of `paths`. */
