@@ -7,6 +7,7 @@ import {
   isWithin,
   joinPath,
   parseJson,
+  protectedStoreIn,
   protectionAgainst,
   type StoreRecord,
   storesPath,
@@ -78,7 +79,6 @@ interface Reach {
  * Guards a step that overwrites or deletes what a target has. The servers cannot tell its writes
  * from those of any other client.
  * @throws {MigrationError} CONFLICT if the step reaches a protected store.
- * @throws {MeridianError} PERMISSION_DENIED if it may, and the caller cannot know.
  */
 export async function refuseProtectedTarget(
   meridian: Meridian,
@@ -88,17 +88,36 @@ export async function refuseProtectedTarget(
   const isReached = (root: string): boolean =>
     znodes.some((it) => isWithin(it, root)) ||
     subtrees.some((it) => isWithin(it, root) || isWithin(root, it));
-  const stores = await visibleStores(meridian);
-  for (const store of stores ?? []) {
+  const stores =
+    (await visibleStores(meridian))?.filter(({ root }) => isReached(root)) ??
+    (await protectedAmong(meridian, (await possibleRoots(meridian)).filter(isReached)));
+  for (const store of stores) {
     const cause = protectionAgainst("be overwritten", store);
-    if (cause !== undefined && isReached(store.root)) throw new MigrationError("CONFLICT", cause);
+    if (cause !== undefined) throw new MigrationError("CONFLICT", cause);
   }
-  const root = stores === undefined ? (await possibleRoots(meridian)).find(isReached) : undefined;
-  if (root === undefined) return;
-  const message =
-    `${root} may be a protected store, and you may not read ${storesPath} to find out: ` +
-    "ask an admin to allow that with `meridian access grant`";
-  throw new MeridianError("PERMISSION_DENIED", message);
+}
+
+/**
+ * Finds the first protected store at some roots, without the table of stores. The servers refuse a
+ * batch of a recursive delete there. This one deletes a znode twice, so it fails elsewhere too.
+ */
+async function protectedAmong(
+  meridian: Meridian,
+  roots: readonly string[],
+): Promise<readonly Pick<StoreRecord, "name" | "deletionProtection">[]> {
+  for (const root of roots) {
+    const deletion = { kind: "delete", path: joinPath(root, "protection-probe") } as const;
+    try {
+      // oxlint-disable-next-line no-await-in-loop -- the first protected store ends the search
+      await meridian.multi([{ kind: "check", path: root }, deletion, deletion]);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      const name = protectedStoreIn(error.description);
+      if (name !== undefined) return [{ name, deletionProtection: true }];
+      if (error.code !== "NO_NODE" && error.code !== "PERMISSION_DENIED") throw error;
+    }
+  }
+  return [];
 }
 
 /** Every caller may read the zone table, and each store has a zone of its own with one home. */

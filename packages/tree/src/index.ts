@@ -64,7 +64,7 @@ export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath, leaseSecondsMax } from "./bounds.ts";
 export { formerStoresPath, parseFormerStores } from "./stores/former-stores.ts";
-export { protectionAgainst } from "./stores/deletion-protection.ts";
+export { protectedStoreIn, protectionAgainst } from "./stores/deletion-protection.ts";
 export { doorlessHome, homesWithoutDoor, unmetDoorNeed } from "./stores/door-needs.ts";
 export { faultOfOrder } from "./stores/store-commands.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";

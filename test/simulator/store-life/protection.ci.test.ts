@@ -1,6 +1,9 @@
 /** The servers keep a protected store from every operation that would destroy it. */
 import type { StoreContent } from "@meridian/admin";
-import type { IStore } from "@meridian/wire";
+import type { Meridian } from "@meridian/client";
+import { refuseProtectedTarget } from "@meridian/migrate/restore";
+import { storesPath } from "@meridian/tree";
+import { type IStore, MeridianError } from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import { a } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
@@ -47,6 +50,25 @@ test("a protected store outlasts each way to destroy it, until that is turned of
   await set("s", { deletionProtection: false });
   await remove("s", true);
   expect([isKept(), await list()]).toEqual([false, []]);
+});
+
+test("a caller that may not read the table of stores overwrites all but a protected store", async () => {
+  const { client, done, create, treeOf } = await withStore();
+  await create("open");
+  const probed = "/stores/open/protection-probe";
+  await done(client.create(probed));
+  const tenant = {
+    get: (path: string, options: object) =>
+      path === storesPath
+        ? Promise.reject(new MeridianError("PERMISSION_DENIED", path))
+        : client.get(path, options),
+    multi: client.multi.bind(client),
+  } as unknown as Meridian;
+  for (const reach of [{ znodes: [key] }, { subtrees: ["/stores"] }])
+    await expect(done(refuseProtectedTarget(tenant, reach))).rejects.toThrow(refusal);
+  const others = { znodes: ["/z/key", "/app/key"], subtrees: ["/stores/open"] };
+  await done(refuseProtectedTarget(tenant, others));
+  expect(treeOf(a).stat(probed)).toBeDefined();
 });
 
 test("a program deletes single keys of a protected store as before", async () => {

@@ -5,11 +5,16 @@ import type { StoreRecord } from "./store-record.ts";
 /** Why a protected store refuses something, such as "be removed". Undefined for other stores. */
 export function protectionAgainst(
   action: string,
-  { name, deletionProtection }: StoreRecord,
+  { name, deletionProtection }: Pick<StoreRecord, "name" | "deletionProtection">,
 ): string | undefined {
   if (deletionProtection !== true) return undefined;
   const remedy = `run \`meridian store set ${name} --no-deletion-protection\` first`;
   return `store ${name} is protected from deletion, and cannot ${action}: ${remedy}`;
+}
+
+/** The name of the store in a message of `protectionAgainst`; undefined for any other message. */
+export function protectedStoreIn(message: string): string | undefined {
+  return /store (\S+) is protected from deletion, /.exec(message)?.[1];
 }
 
 /**
