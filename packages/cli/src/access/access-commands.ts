@@ -1,11 +1,13 @@
-import type { AccessVerdict } from "@meridian/admin";
+import type { AccessQuestion, AccessVerdict } from "@meridian/admin";
+import type { Meridian } from "@meridian/client";
 import { line, listOf } from "@meridian/input";
-import type { AccessTable, Permit, Verb } from "@meridian/tree";
+import { type AccessTable, faultOfIdentity, type Permit, validatePath, type Verb } from "@meridian/tree";
 import type { IAccessPolicy, IAccessRole } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
 import { present, withAdminOrSdk } from "../connection/admin-call.ts";
 import type { DataOptions } from "../data/options.ts";
+import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
@@ -58,14 +60,7 @@ export async function ask(
   options: DataOptions,
 ): Promise<ExitCode> {
   const question = { identities: listOf(identity), verb, path };
-  const { permitted, by, denial, isOpen, ignoresStores } = await withAdminOrSdk<AccessVerdict>(
-    options,
-    async (call) => {
-      const verdict = await call("testAccess", question);
-      return { ...verdict, by: verdict.by && permitOf(verdict.by) };
-    },
-    async (meridian) => (await import("@meridian/admin")).judgeAccess(meridian, question),
-  );
+  const { permitted, by, denial, isOpen, ignoresStores } = await verdictOn(question, options);
   if (ignoresStores === true) {
     note("you may not read the table of stores, so this answer covers only the access rules");
   }
@@ -81,6 +76,22 @@ export async function ask(
       permitted ? "yes: super: identities have full access\n" : "no: no rule permits it\n",
     );
   return permitted ? exitCodes.ok : exitCodes.denied;
+}
+
+/** The admin API refuses a malformed identity or path, but the rules have an answer for those too. */
+function verdictOn(question: AccessQuestion, options: DataOptions): Promise<AccessVerdict> {
+  const direct = async (meridian: Meridian): Promise<AccessVerdict> =>
+    await (await import("@meridian/admin")).judgeAccess(meridian, question);
+  const faults = [validatePath(question.path), ...question.identities.map(faultOfIdentity)];
+  if (faults.some((it) => it !== undefined)) return withMeridian(options, direct);
+  return withAdminOrSdk(
+    options,
+    async (call) => {
+      const verdict = await call("testAccess", question);
+      return { ...verdict, by: verdict.by && permitOf(verdict.by) };
+    },
+    direct,
+  );
 }
 
 function permitOf({ name: role, rules: [first], identities: [to = ""] }: IAccessRole): Permit {
