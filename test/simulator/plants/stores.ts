@@ -8,8 +8,8 @@ export const storePlants: readonly Plant[] = [
     name: "store-port-reused",
     what: "a new store gets the port of a deleted one, and so its programs",
     file: `${serving}/store-creation.ts`,
-    find: "revives.port : 0), table, nodes)",
-    replace: "revives.port : 0), records, nodes)",
+    find: "ownPort, portHolders(tree), nodes)",
+    replace: "ownPort, records, nodes)",
   },
   {
     name: "store-created-without-doors",

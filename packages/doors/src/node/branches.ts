@@ -265,8 +265,8 @@ export class Branches {
     }
     for (const [cluster, branch] of this.#byCluster) {
       const isOpen = branch.stream.welcome !== undefined;
-      // No lock depends on other branches, and their requests can fail or go elsewhere.
-      const oldestMs = branch.isVital ? lostMs : lateMs;
+      // No lock depends on other branches, so their requests wait only for an election.
+      const oldestMs = branch.isVital || branch.stream.isReachable ? lostMs : lateMs;
       if (branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
       else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
     }

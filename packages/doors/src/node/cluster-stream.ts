@@ -122,6 +122,8 @@ export class ClusterStream {
   #refusal: IError | undefined = silent.toWire();
   /** The member that this round of hellos has last left without waiting for its answer. */
   #unawaited: SessionNode | undefined;
+  /** The member that was greeted last. */
+  #latest: SessionNode | undefined;
   readonly #open = new Map<number, Open>();
   /** Unanswered writes, oldest first. */
   readonly #writes: Open[] = [];
@@ -148,6 +150,11 @@ export class ClusterStream {
     const follow = retryOf(options, "move");
     this.#next = { send: retryOf(options), attach: retryOf(options), follow };
     this.#attach(options.hello, options.clock.nowMs());
+  }
+
+  /** Whether the cluster has a member that answers, with or without a leader. */
+  get isReachable(): boolean {
+    return this.#latest !== undefined && this.#latest.isClusterReachable?.() !== false;
   }
 
   /** Queues a request and takes ownership of it. `flush` sends it. */
@@ -298,6 +305,7 @@ export class ClusterStream {
       if (this.#state.kind === "closed" || this.#state.kind === "attached") return stay();
       const member: Member = { node, stay, pass: () => pass(silent) };
       this.#become({ kind: "greeting", member });
+      this.#latest = node;
       const leave = (): void => {
         if (this.#state.member === member) this.#unawaited = node;
         this.#lose(member, silent.toWire());
