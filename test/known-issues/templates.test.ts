@@ -1,7 +1,7 @@
 /** Zone templates, whose znodes have another home than their parent. */
 import { expect, test } from "vitest";
 import { homeIn } from "../simulator/zones/policy.ts";
-import { b, staged } from "../simulator/zones/staged.ts";
+import { a, b, staged } from "../simulator/zones/staged.ts";
 import { expectKnownIssue } from "./known-issue.ts";
 
 const strict = { consistency: "strict" } as const;
@@ -55,5 +55,25 @@ test("a Stat counts a child that has another home", async () => {
   expectKnownIssue("A Stat counts only its own cluster's children", growth, {
     right: { numChildren: 1, cversion: 1 },
     wrong: { numChildren: 0, cversion: 0 },
+  });
+});
+
+test("the ACL of a znode in a region guards its children in a strict template", async () => {
+  const { stage, client, done, run } = await staged(homeIn(a));
+  await done(client.zones.put("/z/{region}", strict));
+  const acl = [{ scheme: "world", id: "anyone", permissions: 1 }];
+  const operation = { kind: "set-acl", path: "/z", version: -1, acl } as const;
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
+  const home = await stage.group(a).led();
+  home.replica.propose({ ...issued, operation });
+  await run(3_000);
+  expect(home.tree.accessOf("/z")).toEqual(acl);
+  const outcome = await done(client.create("/z/blue")).then(
+    () => "created",
+    ({ code }: { code: string }) => code,
+  );
+  expectKnownIssue("A template's home can miss its parent's ACL", outcome, {
+    right: "PERMISSION_DENIED",
+    wrong: "created",
   });
 });

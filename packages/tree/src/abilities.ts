@@ -126,13 +126,15 @@ export function readableBy(command: Command, lacking: Lacking): Command {
     return readableBy({ ...command, hasUnboundedSums: true }, lacking);
   if (lacking.has("guarded-ancestors") && guardsAncestors(command))
     return readableBy({ ...command, hasUnguardedAncestors: true }, lacking);
-  if (command.decided !== undefined && lacking.has("authorities")) {
-    return withoutUnread({ ...command, decided: undefined }, lacking);
-  }
-  if (command.decided?.versions !== undefined && lacking.has("versions")) {
-    return withoutUnread({ ...command, decided: { ...command.decided, versions: [] } }, lacking);
-  }
-  return withoutUnread(command, lacking);
+  return withoutUnread(withReadableDecision(command, lacking), lacking);
+}
+
+function withReadableDecision(command: Command, lacking: Lacking): Command {
+  const { decided } = command;
+  if (decided !== undefined && lacking.has("authorities"))
+    return { ...command, decided: undefined };
+  if (decided?.versions === undefined || !lacking.has("versions")) return command;
+  return { ...command, decided: { ...decided, versions: [] } };
 }
 
 /** Whether an operation applies a difference to a counter or a set. Only a multi can. */

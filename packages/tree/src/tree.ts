@@ -6,7 +6,7 @@ import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
-import { refuseAncestors } from "./nodes/ancestor-access.ts";
+import { refuseAncestors } from "./access/ancestor-access.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
 import type { TreeOptions } from "./tree-options.ts";

@@ -36,7 +36,7 @@ async function visiting() {
     call: (kind: keyof typeof calls) => done(client.call(calls[kind][0], calls[kind][1])),
     cutOff: () => scene.link([door.member.place.node], tier.names, { cut: true }),
     /** The leader is lost, and the other voters cannot reach each other for a while. */
-    elect(forMs: number): void {
+    elect: (forMs: number): void => {
       const old = leader.member.place.node;
       const [one = "", other = ""] = tier.names.filter((it) => it !== old);
       scene.isolate(old);
@@ -46,12 +46,15 @@ async function visiting() {
   };
 }
 
-test.each(["write", "read"] as const)("a %s outlasts an election of two thirds of the timeout", async (kind) => {
-  const { client, call, elect } = await visiting();
-  elect(4_000);
-  await call(kind);
-  expect(client.isOpen).toBe(true);
-});
+test.each(["write", "read"] as const)(
+  "a %s outlasts an election of two thirds of the timeout",
+  async (kind) => {
+    const { client, call, elect } = await visiting();
+    elect(4_000);
+    await call(kind);
+    expect(client.isOpen).toBe(true);
+  },
+);
 
 test("a new call is refused once the home has had no leader for 3 s", async () => {
   const { scene, client, call, elect } = await visiting();

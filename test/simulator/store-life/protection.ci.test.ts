@@ -52,7 +52,7 @@ test("a protected store outlasts each way to destroy it, until that is turned of
   expect([isKept(), await list()]).toEqual([false, []]);
 });
 
-test("a caller that may not read the table of stores overwrites all but a protected store", async () => {
+test("a caller without the table of stores overwrites all but a protected store", async () => {
   const { client, done, create, treeOf } = await withStore();
   await create("open");
   const probed = "/stores/open/protection-probe";

@@ -4,7 +4,6 @@ import {
   formerStoresPath,
   isWithin,
   type Jumps,
-  parseFormerStores,
   parseStores,
   parseZones,
   shownAt,
@@ -26,7 +25,14 @@ import { momentsOf } from "../moments/moments.ts";
 import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
-import { hasContent, type KnownStore, storesIn, tableIn, tablePaths } from "./known-stores.ts";
+import {
+  hasContent,
+  type KnownStore,
+  remainsIn,
+  storesIn,
+  tableIn,
+  tablePaths,
+} from "./known-stores.ts";
 import { StoreReplay } from "./store-replay.ts";
 
 /** A store's content in a backup. */
@@ -151,9 +157,7 @@ export class BackupMoment {
 
   /** The table of stores at the moment, with what remains of deleted ones. */
   get table(): readonly StoreRecord[] {
-    const former = parseFormerStores(textOf(this.#tables.get(formerStoresPath)) ?? "[]");
-    if (typeof former === "string") throw new OperatorError(former);
-    const remains = former.map((it) => ({ ...it, state: "deleted" }) as const);
+    const remains = remainsIn(textOf(this.#tables.get(formerStoresPath)));
     return [...tableIn(textOf(this.#tables.get(storesPath))), ...remains];
   }
 

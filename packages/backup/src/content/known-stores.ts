@@ -3,6 +3,7 @@ import { hasCode } from "@meridian/input";
 import {
   identityPath,
   isWithin,
+  parseFormerStores,
   parseQuotas,
   parseStores,
   parseZones,
@@ -81,6 +82,11 @@ export async function presentTable(
 /** All records in the text of a table of stores. */
 export function tableIn(text: string = "[]"): readonly StoreRecord[] {
   return parsed(parseStores(text));
+}
+
+/** What remains of the stores in a text of `formerStoresPath`. A restore keeps only their ports. */
+export function remainsIn(text: string = "[]"): readonly StoreRecord[] {
+  return parsed(parseFormerStores(text)).map((it) => ({ ...it, state: "deleted" }));
 }
 
 async function textAt(

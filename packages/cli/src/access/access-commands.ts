@@ -1,7 +1,13 @@
 import type { AccessQuestion, AccessVerdict } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { line, listOf } from "@meridian/input";
-import { type AccessTable, faultOfIdentity, type Permit, validatePath, type Verb } from "@meridian/tree";
+import {
+  type AccessTable,
+  faultOfIdentity,
+  type Permit,
+  validatePath,
+  type Verb,
+} from "@meridian/tree";
 import type { IAccessPolicy, IAccessRole } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
@@ -78,7 +84,7 @@ export async function ask(
   return permitted ? exitCodes.ok : exitCodes.denied;
 }
 
-/** The admin API refuses a malformed identity or path, but the rules have an answer for those too. */
+/** The admin API refuses a malformed identity or path, but the rules have an answer for those. */
 function verdictOn(question: AccessQuestion, options: DataOptions): Promise<AccessVerdict> {
   const direct = async (meridian: Meridian): Promise<AccessVerdict> =>
     await (await import("@meridian/admin")).judgeAccess(meridian, question);

@@ -1,6 +1,12 @@
 import { utf8Bytes } from "@meridian/merge";
 import { sitesOf, sleep } from "@meridian/serving";
-import { compactionMark, formerStoresPath, type StoreRecord, storesPath, type Tree } from "@meridian/tree";
+import {
+  compactionMark,
+  formerStoresPath,
+  type StoreRecord,
+  storesPath,
+  type Tree,
+} from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -142,7 +148,10 @@ export class EarlierFormat {
       const write = second === undefined ? first : { multi: { operations } };
       if (await this.#execute(paths[0] ?? storesPath, write)) return tables;
     }
-    throw new MeridianError("OVERLOADED", `${paths[0] ?? storesPath} has changed meanwhile: try again`);
+    throw new MeridianError(
+      "OVERLOADED",
+      `${paths[0] ?? storesPath} has changed meanwhile: try again`,
+    );
   }
 
   #writeOf(path: string, tables: TableEdit) {

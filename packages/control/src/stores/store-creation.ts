@@ -50,7 +50,13 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   if (fault !== undefined) throw refused(fault);
   const hadZone = tree.ownership(root).zone.prefix === root;
   const hasPast = tree.stat(root) !== undefined || table.some((it) => areNested(it.root, root));
-  const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: spec.port === 0 && ownPort === 0 };
+  const begun = {
+    quotaBytes,
+    hadZone,
+    hasPast,
+    revives,
+    isPortChosen: spec.port === 0 && ownPort === 0,
+  };
   const [now, later] = hadZone ? ["", { strictReads: spec.strictReads }] : [spec.strictReads, {}];
   const record = {
     ...store,

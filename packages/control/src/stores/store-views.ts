@@ -1,6 +1,14 @@
 import { utf8Text } from "@meridian/merge";
 import { RemoteTree, storeReportsForTenants } from "@meridian/serving";
-import { formerStoresPath, hasDoors, parseFormerStores, parseQuotas, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
+import {
+  formerStoresPath,
+  hasDoors,
+  parseFormerStores,
+  parseQuotas,
+  parseStores,
+  type StoreRecord,
+  storesPath,
+} from "@meridian/tree";
 import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
 import { PlatformReports } from "../health/store-health.ts";

@@ -58,7 +58,9 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
   const boundsSums = isBounded(command);
   const guards = guardsAncestors(command);
-  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps, guards].includes(true);
+  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps, guards].includes(
+    true,
+  );
   if (isRare || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     const rare = {

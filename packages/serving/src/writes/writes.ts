@@ -22,7 +22,12 @@ import { refuseOutside } from "../residency.ts";
 import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
-import { checkWrite, encodeWriteRefusal, refuseUnguarded, type WriteRefusal } from "./write-check.ts";
+import {
+  checkWrite,
+  encodeWriteRefusal,
+  refuseUnguarded,
+  type WriteRefusal,
+} from "./write-check.ts";
 import { ticketBase } from "../clusters/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */

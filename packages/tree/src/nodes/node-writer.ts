@@ -58,7 +58,13 @@ type Create = Extract<NodeOperation, { kind: "create" }>;
 /** The session and identities behind a write. */
 type Issuer = Pick<
   Command,
-  "session" | "owner" | "identities" | "hasFirstBounds" | "hasUnboundedSums" | "hasUnguardedAncestors" | "parsesIpv6"
+  | "session"
+  | "owner"
+  | "identities"
+  | "hasFirstBounds"
+  | "hasUnboundedSums"
+  | "hasUnguardedAncestors"
+  | "parsesIpv6"
 >;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */

@@ -2,8 +2,8 @@ import { parentOf } from "@meridian/zones";
 import type { NodeOperation, Operation } from "../command.ts";
 import type { RecordRefusal, Writer } from "../records/record-write.ts";
 import type { State } from "../state.ts";
-import { permission } from "./access-list.ts";
-import { refuseIssuer } from "./node-writer.ts";
+import { permission } from "../nodes/access-list.ts";
+import { refuseIssuer } from "../nodes/node-writer.ts";
 
 /**
  * Refuses a create with `parents` that the ACL of its nearest ancestor denies, before it enters a
