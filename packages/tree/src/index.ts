@@ -29,8 +29,10 @@ export {
   abilities,
   type Ability,
   type Lacking,
+  guardsAncestors,
   hasDifferences,
   lackingFor,
+  makesAncestors,
   readableBy,
 } from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
@@ -61,7 +63,8 @@ export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath, leaseSecondsMax } from "./bounds.ts";
-export { protectionAgainst } from "./stores/deletion-protection.ts";
+export { formerStoresPath, parseFormerStores } from "./stores/former-stores.ts";
+export { protectedStoreIn, protectionAgainst } from "./stores/deletion-protection.ts";
 export { doorlessHome, homesWithoutDoor, unmetDoorNeed } from "./stores/door-needs.ts";
 export { faultOfOrder } from "./stores/store-commands.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";

@@ -1,6 +1,7 @@
 import { InputError, OperatorError } from "@meridian/input";
 import {
   comparePaths,
+  formerStoresPath,
   isWithin,
   type Jumps,
   parseStores,
@@ -24,7 +25,14 @@ import { momentsOf } from "../moments/moments.ts";
 import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
-import { hasContent, type KnownStore, storesIn, tableIn, tablePaths } from "./known-stores.ts";
+import {
+  hasContent,
+  type KnownStore,
+  remainsIn,
+  storesIn,
+  tableIn,
+  tablePaths,
+} from "./known-stores.ts";
 import { StoreReplay } from "./store-replay.ts";
 
 /** A store's content in a backup. */
@@ -149,7 +157,8 @@ export class BackupMoment {
 
   /** The table of stores at the moment, with what remains of deleted ones. */
   get table(): readonly StoreRecord[] {
-    return tableIn(textOf(this.#tables.get(storesPath)));
+    const remains = remainsIn(textOf(this.#tables.get(formerStoresPath)));
+    return [...tableIn(textOf(this.#tables.get(storesPath))), ...remains];
   }
 
   /** @throws {OperatorError} if no store had the name. */
@@ -195,7 +204,7 @@ export class BackupMoment {
       // A snapshot is in tree order, except that its zone table comes first.
       if (position === "" && path !== zonesPath)
         this.#spans.set(file, [this.#spans.get(file)?.[0] ?? path, path]);
-      if (!tablePaths.includes(path)) continue;
+      if (!tablePaths.includes(path) && path !== formerStoresPath) continue;
       this.#tables.set(path, node);
       if (position === "") this.#firstTables.set(path, node);
       if (path === storesPath) this.#noteStores(node, position === "" ? 0 : timeMs);
