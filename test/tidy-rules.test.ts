@@ -18,6 +18,7 @@ import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches, twinBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
+import { releaseBreaches } from "./tidy/releases.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
 import { type Source, parse } from "./tidy/syntax.ts";
 import { cellBreaches } from "./tidy/tables.ts";
@@ -337,4 +338,18 @@ test("an exception to the rule on liveness covers one mechanism, and must be use
   expect(livenessBreaches(source(path, "pauseMs *= 2; channel.members();"))).toHaveLength(1);
   expect(unusedEntryBreaches([source(path, "pauseMs *= 2;")])).not.toContainEqual(unused);
   expect(unusedEntryBreaches([source(path, "")])).toContainEqual(unused);
+});
+
+test.each([
+  ["docs/a.md", "A node of 0.9.0 waits.", 1],
+  ["README.md", "Nodes of an older\nrelease wait, and so do earlier SDKs.", 2],
+  ["docs/a.md", "Since `b59ce3dc`, or commit 8d1e7d4.", 2],
+  ["docs/a.md", "0.10.0 at 10.0.0.7 and 0.0.0.0, with etcd 3.4.31: `67108864`, `defaced`", 0],
+  ["docs/a.md", "Earlier releases cannot run on its data afterwards.", 0],
+  ["docs/benchmarks/a.md", "Node 24.16.0, Meridian\n0.9.0.", 0],
+  ["docs/benchmarks/a.md", "It was slower in 0.9.0.", 1],
+  ["docs/known-issues.md", "An earlier release, such as 0.9.0", 0],
+  ["docs/operating/upgrading.md", "0.9.0 at `b59ce3dc`", 1],
+])("in release 0.10.0, %s with %j names the past %i times", (path, text, count) => {
+  expect(releaseBreaches({ path, text }, "0.10.0")).toHaveLength(count);
 });

@@ -20,6 +20,7 @@ import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches, twinBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
+import { releaseBreaches } from "./tidy/releases.ts";
 import { type Breach, entries, files, read } from "./tidy/repository.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
 import { type Source, parse } from "./tidy/syntax.ts";
@@ -124,6 +125,12 @@ test("each assignment has a statement of its own", () => {
 test("table cells stay short", () => {
   const pages = everything.filter((path) => path.endsWith(".md"));
   holds(pages.flatMap((path) => cellBreaches(read(path))));
+});
+
+test("only the page on upgrades names earlier releases, and no page names a commit", () => {
+  const { version } = JSON.parse(read("package.json").text) as { version: string };
+  const pages = everything.filter((path) => /^(README|docs\/.*)\.md$/.test(path));
+  holds(pages.flatMap((path) => releaseBreaches(read(path), version)));
 });
 
 test("the life of a write links each name to the file that declares it", () => {
