@@ -9,6 +9,8 @@ import type { Recorder } from "./recorder.ts";
 export interface Locker {
   lock(path: string): { acquire(options: { readonly signal: AbortSignal }): Promise<Held> };
   renew(): void;
+  /** What the client does in each turn with the lock. It rejects only to end the run. */
+  whileHeld?(): Promise<void>;
 }
 
 /** A lock held by a client. Not every client has fencing tokens. */
@@ -49,7 +51,7 @@ export class LockBook {
     this.#holders.set(process, held);
     this.#recorder.count({ fate: "applied", value: undefined });
     this.#add(process, "ok", "acquire", held.fencingToken);
-    await sleep(random.next() * this.#holdMsMax);
+    await Promise.all([sleep(random.next() * this.#holdMsMax), client.whileHeld?.()]);
     await this.#release(process, held);
     return true;
   }

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Meridian, Position } from "@meridian/client";
 
 import { Recorder } from "../faults/recorder.ts";
+import type { HistoryEvent } from "../linearizability/history.ts";
 import { judge } from "../linearizability/judge.ts";
 import type { SourceChange } from "../simulator/plant.ts";
 import { patienceMs, until } from "../system/support/condition.ts";
@@ -125,7 +126,7 @@ export async function run(given: RunOptions): Promise<Report> {
 export function judgeHistory(
   findings: Findings,
   check: Extract<Check, "linearizable" | "lock">,
-  { events }: Recorder,
+  { events }: { readonly events: readonly HistoryEvent[] },
 ): void {
   const model = check === "lock" ? "mutex" : "register";
   const { verdict, explanation, operations } = judge(events, model, { ms: patienceMs(60_000) });
