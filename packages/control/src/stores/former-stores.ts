@@ -9,7 +9,7 @@ import {
 import { blocked } from "@meridian/wire";
 import type { TableEdit } from "../platform/tables.ts";
 
-/** The stores at `formerStoresPath`, which were removed before finalizing. @throws {MeridianError} */
+/** The stores that were removed before finalizing. @throws {MeridianError} if unreadable. */
 export function formerStores(tree: Tree): readonly StoreRecord[] {
   const node = tree.get(formerStoresPath);
   const former = node === undefined ? [] : parseFormerStores(utf8Text(node.data));
