@@ -24,7 +24,6 @@ export {
 } from "./changes/change-follower.ts";
 export { silentMs } from "@meridian/transport";
 export { isOnce } from "./watches/watch-events.ts";
-export { eraOf, termOfNewEra } from "./era.ts";
 export { SteadyClock } from "./steady-clock.ts";
 export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";

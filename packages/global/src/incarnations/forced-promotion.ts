@@ -7,9 +7,10 @@ import {
   type Replica,
   withFork,
 } from "@meridian/replica";
-import { type Clock, type Log, termOfNewEra } from "@meridian/serving";
+import { type Clock, type Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { saysSuperseded } from "@meridian/transport";
+import { termOfNewEra } from "@meridian/tree";
 import {
   type Encodable,
   type IForcePromoteRequest,

@@ -1,6 +1,6 @@
 import type { Configuration } from "@meridian/consensus";
-import { termOfNewEra } from "@meridian/serving";
 import type { PackedRecords, Storage } from "@meridian/storage";
+import { termOfNewEra } from "@meridian/tree";
 import type { SnapshotRecord } from "@meridian/tree";
 import { withAbilities } from "../membership/abilities-note.ts";
 import { SnapshotEncoder } from "../snapshots/snapshot-encoder.ts";

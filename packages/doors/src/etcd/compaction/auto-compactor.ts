@@ -1,4 +1,5 @@
-import { eraOf, inStep, inTurn, type Log, type UnnumberedOutcome } from "@meridian/serving";
+import { inStep, inTurn, type Log, type UnnumberedOutcome } from "@meridian/serving";
+import { eraOf } from "@meridian/tree";
 import type { AutoCompaction, StoreRecord, ValueOperation, WriteSearch } from "@meridian/tree";
 import type { EtcdNode } from "../service.ts";
 import type { KeyPlace } from "../store/present-keys.ts";

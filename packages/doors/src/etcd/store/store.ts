@@ -2,7 +2,6 @@ import {
   chosenSessionOf,
   type Clock,
   type ClusterView,
-  eraOf,
   identifierOf,
   type Lease,
   leaseOf,
@@ -14,6 +13,7 @@ import {
 import {
   type Applied,
   directoryOf,
+  eraOf,
   type HistoryEntry,
   isWithin,
   type Key,

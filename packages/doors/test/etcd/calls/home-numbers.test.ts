@@ -1,4 +1,4 @@
-import { termOfNewEra } from "@meridian/serving";
+import { termOfNewEra } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { HomeNumbers } from "../../../src/etcd/forwarding/home-numbers.ts";
 
