@@ -40,14 +40,20 @@ export {
   readBackups,
   type Share,
 } from "./moments/choice.ts";
-export { forkInWords, openForks } from "./moments/forks.ts";
+export { forkInWords, openForks, replacementInWords } from "./moments/forks.ts";
 export type { Fork } from "./moments/histories.ts";
 export { type Gap, gapCauses, type Moments, momentsOf } from "./moments/moments.ts";
 export { lastMomentOf, type Target } from "./moments/spans.ts";
 export { missedInWords, startOf, zoneStates } from "./moments/starts.ts";
 export { formerStores, type SavedZone, zonesOf } from "./moments/zones.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
-export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
+export {
+  type Beginning,
+  recordBeginning,
+  recordName,
+  recordWriting,
+  Restores,
+} from "./restores.ts";
 export {
   type RestoredNode,
   restoreNodes,

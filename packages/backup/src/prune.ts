@@ -3,6 +3,7 @@ import { type Damage, verifyBackup } from "./archive/reader.ts";
 import { completed } from "./moments/choice.ts";
 import { openForks } from "./moments/forks.ts";
 import type { Fork } from "./moments/histories.ts";
+import { lineOf, replaces } from "./moments/lineage.ts";
 import { momentsOf, spanAt } from "./moments/moments.ts";
 import { type Described, reachOf, type Span, type Target } from "./moments/spans.ts";
 import { zonesOf } from "./moments/zones.ts";
@@ -27,6 +28,8 @@ export interface PrunePlan {
   readonly damages: readonly Damage[];
   /** While the location has a fork, all its backups are kept. */
   readonly forks: readonly Fork[];
+  /** The backups that stay only because they are the last of a history that was replaced. */
+  readonly spared: readonly Manifest[];
 }
 
 /**
@@ -52,7 +55,10 @@ export async function planPrune(
       const isKept = each.isWhole && !going.includes(each);
       return isKept && shrinking.has(each.path) && !found.has(each.id);
     });
-    if (unread.length === 0) return { going, damages: [...found.values()].flat(), forks };
+    if (unread.length === 0) {
+      const spared = forks.length > 0 ? [] : freeAndSpared(judged, rules).spared;
+      return { going, damages: [...found.values()].flat(), forks, spared };
+    }
     for (const each of unread) found.set(each.id, await verifyBackup(store, each));
   }
 }
@@ -62,6 +68,8 @@ export async function planPrune(
  * - those from which the latest state of a zone, a store or a cluster would be restored;
  * - those that ended after the latest complete backup of their path;
  * - all, while the location has two histories of a cluster, since either may be the true one;
+ * - what the rules would keep of a replaced history alone, since its successor may be a rehearsal;
+ * - the last backup that shows a restore to be real;
  * - backups in progress;
  * - backups whose manifest is lost, because their path is unknown;
  * - the last backup that records a cluster's highest incarnation, since a restore must start a
@@ -71,12 +79,7 @@ export function prunable(manifests: readonly Manifest[], rules: PruneRules): rea
   const deleted = manifests.filter(({ isDeleted }) => isDeleted === true);
   if (forksIn(manifests).length > 0) return deleted;
   const there = manifests.filter(({ isDeleted }) => isDeleted !== true);
-  const free = [...new Set(there.map(({ path }) => path))].flatMap((path) =>
-    expendable(
-      there.filter((each) => each.path === path),
-      rules,
-    ),
-  );
+  const { free } = freeAndSpared(there, rules);
   const going = new Set(free.map(({ id }) => id));
   const known = new Map<string, number>();
   const knowsMore = ({ incarnations = {} }: Manifest): boolean => {
@@ -86,7 +89,35 @@ export function prunable(manifests: readonly Manifest[], rules: PruneRules): rea
   };
   for (const manifest of there) if (!going.has(manifest.id)) knowsMore(manifest);
   for (const manifest of free) if (knowsMore(manifest)) going.delete(manifest.id);
+  const kept = there.filter(({ id }) => !going.has(id));
+  if (forksIn(kept).length > 0) {
+    const proof = free.find((it) => forksIn([...kept, it]).length === 0);
+    if (proof === undefined) return deleted;
+    going.delete(proof.id);
+  }
   return [...deleted, ...there.filter(({ id }) => going.has(id))];
+}
+
+/** Splits the backups that the rules give up by whether their own history can do without them. */
+function freeAndSpared(
+  manifests: readonly Manifest[],
+  rules: PruneRules,
+): Record<"free" | "spared", readonly Manifest[]> {
+  const there = manifests.filter(({ isDeleted }) => isDeleted !== true);
+  const expendableOf = (some: readonly Manifest[]): readonly Manifest[] =>
+    [...new Set(some.map(({ path }) => path))].flatMap((path) =>
+      expendable(
+        some.filter((each) => each.path === path),
+        rules,
+      ),
+    );
+  const lasts = [...new Map(there.map((it) => [lineOf(it), it])).values()];
+  const ended = there.filter((it) => it.isWhole && lasts.some((last) => replaces(last, it)));
+  const needed = new Set(ended);
+  for (const line of new Set(ended.map(lineOf)))
+    for (const each of expendableOf(ended.filter((it) => lineOf(it) === line))) needed.delete(each);
+  const all = expendableOf(there);
+  return { free: all.filter((it) => !needed.has(it)), spared: all.filter((it) => needed.has(it)) };
 }
 
 function forksIn(manifests: readonly Manifest[]): readonly Fork[] {

@@ -38,6 +38,14 @@ export class Restores {
     return highest;
   }
 
+  /** The highest incarnation up to `limit` that a restore has started for a cluster, or 1. */
+  lastBegun(cluster: string, limit: number): number {
+    return this.#names.reduce((most, name) => {
+      const [, own, number] = begun.exec(name) ?? [];
+      return own === cluster && Number(number) <= limit ? Math.max(most, Number(number)) : most;
+    }, 1);
+  }
+
   /** Number of restores into a running platform since a backup began. */
   writtenSince({ startedMs }: Manifest): number {
     return this.#names.filter((name) => Number(written.exec(name)?.[1]) >= startedMs).length;
@@ -61,10 +69,18 @@ export class Restores {
  */
 export function recordBeginning(
   store: BackupStore,
-  { cluster, node, incarnation }: Beginning,
+  beginning: Beginning,
   stage: "preparing" | "begun",
 ): Promise<void> {
-  return store.write(`restores/${cluster}/${incarnation}.${node}.${stage}`, Buffer.alloc(0));
+  return store.write(recordName(beginning, stage), Buffer.alloc(0));
+}
+
+/** The name of the file that `recordBeginning` writes. */
+export function recordName(
+  { cluster, node, incarnation }: Beginning,
+  stage: "preparing" | "begun",
+): string {
+  return `restores/${cluster}/${incarnation}.${node}.${stage}`;
 }
 
 /** Records a restore into a running platform. */

@@ -172,7 +172,7 @@ test("an abandoned history ends where the next one of its platform begins", asyn
   const all = [backup("eu", 100, 350, of("a", 1)), restored];
   expect([await chosen(all, 300), await chosen(all, 500)]).toEqual(["eu-100", "eu-400"]);
   expect(await chosen(all, Infinity, { cluster: "eu" })).toBe("eu-400");
-  expect(going(all)).toEqual(["eu-100"]);
+  expect(going([backup("eu", 10, 100, of("a", 1)), ...all])).toEqual(["eu-10"]);
   const undated = backup("eu", 700, 700, { ...of("a", 1), followed: { eu: 1 } });
   expect(await chosen([restored, undated])).toBe("eu-400");
   const mirror = backup("us", 700, 800, { ...of("a", 2), followed: { eu: 1 } });

@@ -37,6 +37,10 @@ test("a rehearsal beside a running platform does not replace its backups", async
   await agent.ended;
   const stray = (await rehearsal.run(create)).stdout.trim();
   expect(readdirSync(to)).toContain(stray);
+  expect(await meridian(["backup", "verify", "--to", to])).toMatchObject({
+    code: 8,
+    stdout: expect.stringContaining("restores/local/2.operator.begun"),
+  });
   await production.run(create);
   await wipe(own);
   expect(await restore(own, to)).toMatchObject({ code: 8, stderr: expect.stringContaining(stray) });

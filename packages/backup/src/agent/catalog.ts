@@ -21,7 +21,9 @@ export class Catalog {
   get manifests(): readonly Manifest[] {
     const { latest } = this;
     const others = this.#listed.filter(({ id }) => id !== latest?.id);
-    return latest === undefined ? others : [...others, latest];
+    if (latest === undefined) return others;
+    const { recordedIncarnation } = this.#listed.find(({ id }) => id === latest.id) ?? {};
+    return [...others, { ...latest, recordedIncarnation }];
   }
 
   /** Forgets all backups, because the location has lost files. */

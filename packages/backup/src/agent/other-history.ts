@@ -2,7 +2,7 @@ import type { FleetStatus } from "@meridian/admin";
 import { OperatorError } from "@meridian/input";
 import type { Manifest } from "../archive/format.ts";
 import { listBackups } from "../archive/reader.ts";
-import { incarnationOf } from "../moments/histories.ts";
+import { incarnationOf } from "../moments/lineage.ts";
 import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { reasonOf } from "./refusal.ts";

@@ -1,6 +1,7 @@
 import type { FleetStatus } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { durationText } from "@meridian/input";
+import { eraOf } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import type { Lack, Manifest } from "../archive/format.ts";
 import { createBackup, type CreateOptions } from "../create.ts";
@@ -121,6 +122,11 @@ function originOf(
     platform: nodes.find(({ status }) => status?.platform)?.status?.platform,
     incarnations: Object.fromEntries(
       Object.values(clusters).map(({ name, incarnation }) => [name, incarnation]),
+    ),
+    running: Object.fromEntries(
+      Object.values(clusters).flatMap(({ name, leader, incarnation, term, commitIndex: index }) =>
+        leader === "" ? [] : [[name, { incarnation, era: eraOf(term), index }]],
+      ),
     ),
   };
 }

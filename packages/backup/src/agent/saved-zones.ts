@@ -3,7 +3,7 @@ import { Directory } from "@meridian/client/rules";
 import { type BackupReport, isWithin } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
 import { openForks } from "../moments/forks.ts";
-import { incarnationOf } from "../moments/histories.ts";
+import { incarnationOf } from "../moments/lineage.ts";
 import { gapCauses, momentsOf } from "../moments/moments.ts";
 import type { Described } from "../moments/spans.ts";
 import { type SavedZone, zonesOf } from "../moments/zones.ts";

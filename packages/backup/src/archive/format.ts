@@ -85,6 +85,14 @@ export interface Layout {
   readonly lastTableMs?: number;
 }
 
+/** The history in which a cluster runs, and its commit index. */
+interface RunningCluster {
+  readonly incarnation: number;
+  /** See `eraOf`. */
+  readonly era: number;
+  readonly index: number;
+}
+
 /**
  * The metadata of a backup. It is rewritten after every segment write, so that flushed data can be
  * restored.
@@ -99,6 +107,13 @@ export interface Manifest {
   readonly startedMs: number;
   /** Incarnation of each cluster, where known. */
   readonly incarnations?: Readonly<Record<string, number>>;
+  /** The clusters that had a leader when the command began. Absent in old backups. */
+  readonly running?: Readonly<Record<string, RunningCluster>> | undefined;
+  /**
+   * The last incarnation of the backup's cluster, up to its own, that a restore from its location
+   * has begun. `storedBackups` adds it to a backup of all that has `running`.
+   */
+  readonly recordedIncarnation?: number | undefined;
   /** Highest known index of each cluster. Absent in old backups. */
   readonly indexes?: Readonly<Record<string, number>>;
   /**

@@ -1,4 +1,5 @@
-import { parseJson } from "@meridian/tree";
+import { globalCluster, parseJson } from "@meridian/tree";
+import { Restores } from "../restores.ts";
 import { SealedError } from "../store/sealed-store.ts";
 import { type BackupStore, isOwnFolder } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
@@ -40,7 +41,8 @@ export async function listBackups(store: BackupStore): Promise<readonly Manifest
 /** Like `listBackups`, but includes partially deleted backups. */
 export async function storedBackups(store: BackupStore): Promise<readonly Manifest[]> {
   const files = new Map<string, string[]>();
-  for (const path of await store.list()) {
+  const paths = await store.list();
+  for (const path of paths) {
     const [id = "", name = ""] = path.split("/");
     if (!/^(?:manifest\.json|\d+\.jsonl\.gz)$/.test(name)) continue;
     files.set(id, [...(files.get(id) ?? []), name]);
@@ -57,7 +59,18 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
     const manifest = parse(content) ?? (await rebuiltManifest(store, id, segments, lost));
     if (manifest !== undefined) found.push(manifest);
   }
-  return found;
+  const restores = new Restores(paths);
+  return found.map((it) => withRecord(it, restores));
+}
+
+/** Adds `recordedIncarnation`. Nodes cannot start from a subtree, so its location has no records. */
+function withRecord(manifest: Manifest, restores: Restores): Manifest {
+  const { running, path, region = "", incarnations = {} } = manifest;
+  // A region that is only a site reads the global tier.
+  const cluster = Object.hasOwn(incarnations, region) ? region : globalCluster;
+  const incarnation = incarnations[cluster] ?? 1;
+  if (running === undefined || path !== "/" || incarnation <= 1) return manifest;
+  return { ...manifest, recordedIncarnation: restores.lastBegun(cluster, incarnation) };
 }
 
 /** Time of a backup's snapshot, which is its earliest restore point. */

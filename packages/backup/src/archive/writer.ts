@@ -24,7 +24,7 @@ export const idleMsDefault = 10_000;
 /** Options for `BackupWriter`. */
 export interface WriterOptions extends Pick<
   Manifest,
-  "path" | "region" | "isPart" | "isLeaderless" | "platform" | "homes"
+  "path" | "region" | "isPart" | "isLeaderless" | "platform" | "homes" | "running"
 > {
   /** Incarnation of each cluster. A restored platform starts with higher incarnations. */
   readonly incarnations?: Manifest["incarnations"] | undefined;
@@ -74,6 +74,7 @@ export class BackupWriter {
       isLeaderless,
       platform,
       homes: options.homes,
+      running: options.running,
       incarnations,
     };
     const start = this.#startAt(options.nowMs());

@@ -11,7 +11,7 @@ import {
 import { lacksOf } from "../lacks.ts";
 import type { BackupStore } from "../store/store.ts";
 import { forkInWords } from "./forks.ts";
-import { incarnationOf } from "./histories.ts";
+import { incarnationOf, replaces } from "./lineage.ts";
 import { forkAt, momentsOf, spanAt } from "./moments.ts";
 import { reachOf, type Span, staysOf, type Target } from "./spans.ts";
 import { layoutOf } from "./survey.ts";
@@ -37,6 +37,8 @@ export interface Choice extends Backup {
   readonly unmerged?: readonly Unmerged[];
   /** Set if the target had left the backup by the moment that was asked for: the gap's cause. */
   readonly leftBy?: string | undefined;
+  /** The last backup of a history that this backup's has replaced, if the locations have one. */
+  readonly replaced?: Backup | undefined;
 }
 
 /** A region's writes after a time, which only the backup in its location has. */
@@ -94,7 +96,10 @@ export async function chooseBackup(
   const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
   const leftBy = hasLeft ? causeOfLeaving(span) : undefined;
   const doubts = { mayBeOlder: !span.isDated, unmerged: unmergedIn(span, spans, timeMs), leftBy };
-  return { ...span.backup, asked, moment, atMs, ...doubts };
+  const replaced = backups.findLast(
+    ({ manifest }) => manifest.isWhole && replaces(span.backup.manifest, manifest),
+  );
+  return { ...span.backup, asked, moment, atMs, ...doubts, replaced };
 }
 
 /**

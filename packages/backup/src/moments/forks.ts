@@ -1,5 +1,7 @@
+import { recordName } from "../restores.ts";
 import { type Fork, historiesOf } from "./histories.ts";
-import type { Described, Target } from "./spans.ts";
+import { incarnationOf } from "./lineage.ts";
+import { type Described, sourceOf, type Target } from "./spans.ts";
 
 /** A backup that may know its location. */
 interface Placed extends Described {
@@ -28,7 +30,7 @@ export function openForks<Backup extends Described>(
 }
 
 /** Names the histories of a fork by their backups, and says how to choose. */
-export function forkInWords({ cluster, fromMs, histories }: Fork<Placed>): string {
+export function forkInWords({ cluster, fromMs, histories, unrecorded }: Fork<Placed>): string {
   const choices = histories.map(({ incarnation, backups }) => {
     const names = backups.slice(-namedMax).map(({ manifest: { id }, store }) => {
       return store === undefined ? id : `${id} (${store.location})`;
@@ -39,6 +41,25 @@ export function forkInWords({ cluster, fromMs, histories }: Fork<Placed>): strin
   return (
     `${cluster} has two histories since ${new Date(fromMs).toISOString()}, as when a rehearsal ` +
     `is backed up beside production: ${choices.join("; ")}. Move the backups of the wrong one ` +
-    `out of the location`
+    `out of the location${unrecorded === undefined ? "" : confirmationOf(unrecorded)}`
+  );
+}
+
+/** Names the last backup of a history that another has replaced, and that may be the true one. */
+export function replacementInWords({ manifest, store }: Placed): string {
+  const place = store === undefined ? "" : ` in ${store.location}`;
+  return (
+    `${manifest.id}${place} ends an earlier history of ${sourceOf(manifest) || "the cluster"}. ` +
+    `If the later history is only a rehearsal, move its backups out of the location`
+  );
+}
+
+function confirmationOf({ manifest, store }: Placed): string {
+  const cluster = sourceOf(manifest);
+  const incarnation = incarnationOf(manifest, cluster);
+  const file = recordName({ cluster, node: "operator", incarnation }, "begun");
+  return (
+    `. The restore that began incarnation ${incarnation} of ${cluster} has left no record in ` +
+    `${store?.location ?? "the location"}. If it was a real one, create the empty file ${file} there`
   );
 }

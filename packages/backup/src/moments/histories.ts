@@ -1,6 +1,7 @@
 import { globalCluster } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
 import { beginsMs } from "../archive/reader.ts";
+import { eraIn, incarnationOf, isOnePlatform, mayBeRehearsal, platformOf } from "./lineage.ts";
 import { firstHomeOf } from "./periods.ts";
 import {
   coveredUntil,
@@ -16,6 +17,7 @@ import {
  * The moments `[fromMs, untilMs)` for which a cluster has two histories. Suppose a copy of eu is
  * restored for a rehearsal, and backed up beside the eu that goes on. The manifests look the same
  * as if eu had been restored while its old machines were only cut off, so the operator must choose.
+ * The same holds if eu's backups have ended, unless something shows that the restore was real.
  */
 export interface Fork<Backup extends Described = Described> {
   readonly cluster: string;
@@ -24,6 +26,8 @@ export interface Fork<Backup extends Described = Described> {
   readonly untilMs: number;
   /** The two histories, the earlier incarnation first, each with its backups of those moments. */
   readonly histories: readonly { readonly incarnation: number; readonly backups: Backup[] }[];
+  /** Set if the earlier history has ended: the later backup, whose location lacks its restore. */
+  readonly unrecorded?: Backup;
 }
 
 /**
@@ -55,7 +59,8 @@ export function historiesOf<Backup extends Described>(
   );
   const later = spans.filter((span) => incarnationIn(span) > 1);
   const present = spans.flatMap((span) => endedAt(span, abandonedAt(span, later), "abandoned"));
-  const forks = forksAmong(spans, later);
+  const manifests = backups.map(({ manifest }) => manifest);
+  const forks = [...forksAmong(spans, later, manifests), ...twinsAmong(later)];
   return { spans: present.filter((span) => !isBehindEarlier(span, present)), forks };
 }
 
@@ -69,22 +74,6 @@ export function indexOf({ backup, home }: Span): number | undefined {
   const { indexes, savedIndexes, layout } = backup.manifest;
   const isResynced = layout?.resyncs.some(({ cluster }) => cluster === home) ?? false;
   return savedIndexes?.[home] ?? (isResynced ? undefined : indexes?.[home]);
-}
-
-/** The incarnation of a cluster whose history a backup has. */
-export function incarnationOf({ followed, incarnations }: Manifest, cluster: string): number {
-  return (followed?.[cluster] ?? incarnations?.[cluster]) || 1;
-}
-
-/** Whether two backups are of one platform. Another platform counts its numbers anew. */
-export function isOnePlatform(one: Manifest, other: Manifest): boolean {
-  const [a, b] = [one, other].map(platformOf);
-  return a !== undefined && b !== undefined && (a === b || a === "" || b === "");
-}
-
-/** A platform's identity. It is "" in a backup of all that has none, and unknown in a subtree. */
-function platformOf({ platform, layout, path }: Manifest): string | undefined {
-  return (layout?.platform ?? platform)?.trim() ?? (path === "/" ? "" : undefined);
 }
 
 function isOneHome(one: Span, other: Span): boolean {
@@ -168,28 +157,57 @@ function begunBy({ isOwn, fromMs, untilMs }: Span): number {
 function forksAmong<Backup extends Described>(
   spans: readonly Span<Backup>[],
   later: readonly Span<Backup>[],
+  all: readonly Manifest[],
 ): readonly Fork<Backup>[] {
   const forks = new Map<string, Fork<Backup>>();
   for (const next of later.toSorted((a, b) => begunBy(a) - begunBy(b))) {
-    const rivals = spans.filter((it) => outlives(it, next));
+    const keyOf = (incarnation: number): string =>
+      JSON.stringify([next.home, incarnation, incarnationIn(next)]);
+    const isDoubted = (it: Span): boolean =>
+      succeeds(next, it) && mayBeRehearsal(next.backup.manifest, it.backup.manifest, all);
+    const rivals = spans.filter(
+      (it) => !forks.has(keyOf(incarnationIn(it))) && (outlives(it, next) || isDoubted(it)),
+    );
     for (const incarnation of new Set(rivals.map(incarnationIn))) {
-      const key = JSON.stringify([next.home, incarnation, incarnationIn(next)]);
-      if (forks.has(key)) continue;
       const old = rivals.filter((it) => incarnationIn(it) === incarnation);
-      const lastMs = old.reduce((most, it) => Math.max(most, it.untilMs), 0);
-      const thirds = later.filter((it) => begunBy(it) >= lastMs);
-      const histories = [
-        { incarnation, backups: backupsOf(old) },
-        {
-          incarnation: incarnationIn(next),
-          backups: backupsOf(later.filter((it) => isOneHistory(it, next))),
-        },
-      ];
-      const times = { fromMs: begunBy(next), untilMs: abandonedAt(next, thirds) };
-      forks.set(key, { cluster: next.home, ...times, histories });
+      const own = later.filter((it) => isOneHistory(it, next));
+      const histories = [old, own].map((it) => historyOf(it));
+      const fromMs = old.some(isDoubted) ? next.fromMs : begunBy(next);
+      const times = { fromMs, untilMs: replacedAt(next, old, later) };
+      const cause = old.some((it) => outlives(it, next)) ? {} : { unrecorded: next.backup };
+      forks.set(keyOf(incarnation), { cluster: next.home, ...times, histories, ...cause });
     }
   }
   return [...forks.values()];
+}
+
+/** The forks of two restores that did not know of each other, and so began the same incarnation. */
+function twinsAmong<Backup extends Described>(
+  later: readonly Span<Backup>[],
+): readonly Fork<Backup>[] {
+  const eraOf = ({ backup, home }: Span): number | undefined => eraIn(backup.manifest, home);
+  const known = later.filter((it) => eraOf(it) !== undefined);
+  const lines = new Map(known.map((it) => [`${it.home} ${eraOf(it)}`, it]));
+  const all = [...lines.values()];
+  return all.flatMap((one, at) =>
+    all.slice(at + 1).flatMap((other) => {
+      if (!isOneHistory(one, other)) return [];
+      const sides = [one, other].map((side) =>
+        known.filter((it) => isOneHistory(it, side) && eraOf(it) === eraOf(side)),
+      );
+      const both = sides.flat();
+      const fromMs = both.reduce((least, it) => Math.min(least, it.fromMs), Infinity);
+      const histories = sides.map((it) => historyOf(it));
+      return { cluster: one.home, fromMs, untilMs: replacedAt(one, both, later), histories };
+    }),
+  );
+}
+
+/** When a third history replaced that of `next`, after its `rivals` had ended. */
+function replacedAt(next: Span, rivals: readonly Span[], later: readonly Span[]): number {
+  const lastMs = rivals.reduce((most, it) => Math.max(most, it.untilMs), 0);
+  const thirds = later.filter((it) => begunBy(it) >= lastMs);
+  return abandonedAt(next, thirds);
 }
 
 /**
@@ -205,8 +223,11 @@ function outlives(span: Span, later: Span): boolean {
   );
 }
 
-function backupsOf<Backup extends Described>(spans: readonly Span<Backup>[]): Backup[] {
-  return [...new Set(spans.map(({ backup }) => backup))];
+function historyOf<Backup extends Described>(
+  spans: readonly Span<Backup>[],
+): Fork<Backup>["histories"][number] {
+  const backups = [...new Set(spans.map(({ backup }) => backup))];
+  return { incarnation: Math.max(...spans.map(incarnationIn)), backups };
 }
 
 function endedAt<Backup extends Described>(

@@ -1,6 +1,7 @@
 import { isWithin } from "@meridian/tree";
 import { beginsMs } from "../archive/reader.ts";
-import { type Fork, historiesOf, indexOf, isOneHistory, isOnePlatform } from "./histories.ts";
+import { type Fork, historiesOf, indexOf, isOneHistory } from "./histories.ts";
+import { isOnePlatform } from "./lineage.ts";
 import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
 
 /** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */

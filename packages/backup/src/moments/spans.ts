@@ -205,7 +205,7 @@ function followedAt(manifest: Manifest, home: string | undefined): string {
 }
 
 /** The cluster that a backup was read from. A region that is only a site reads the global tier. */
-function sourceOf(manifest: Manifest): string {
+export function sourceOf(manifest: Manifest): string {
   const { region = "" } = manifest;
   return !knows(manifest, region) && knows(manifest, globalCluster) ? globalCluster : region;
 }

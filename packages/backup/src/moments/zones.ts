@@ -1,7 +1,7 @@
 import { comparePaths, expandPrefix, globalCluster, isWithin } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
 import { beginsMs } from "../archive/reader.ts";
-import { incarnationOf, isOnePlatform } from "./histories.ts";
+import { incarnationOf, isOnePlatform } from "./lineage.ts";
 import { isAlive, periodsOf } from "./periods.ts";
 import { type Described, reachOf } from "./spans.ts";
 

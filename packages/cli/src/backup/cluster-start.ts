@@ -5,6 +5,7 @@ import {
   type Choice,
   missedInWords,
   type Moment,
+  replacementInWords,
   startOf,
   zoneStates,
 } from "@meridian/backup";
@@ -68,6 +69,7 @@ export async function chooseStart(
   }
   if (later.length > 0)
     warn(`${missedInWords(later, choice, location)}; to get that state, run ${catchUp}`);
+  if (choice.replaced) warn(replacementInWords(choice.replaced));
   return { ...choice, alternative };
 }
 

@@ -4,6 +4,7 @@ import {
   type Choice,
   findLocations,
   gapCauses,
+  replacementInWords,
 } from "@meridian/backup";
 import { durationText } from "@meridian/input";
 
@@ -100,13 +101,14 @@ export function backupsNamed(
 /** Tells the moment and the age of what a restore is about to write, and where it comes from. */
 export function noteMoment(
   what: string,
-  { store, manifest, mayBeOlder }: Backup & Pick<Choice, "mayBeOlder">,
+  { store, manifest, mayBeOlder, replaced }: Backup & Pick<Choice, "mayBeOlder" | "replaced">,
   atMs: number,
 ): void {
   const age = durationText(Math.max(1, Date.now() - atMs));
   note(`${what} as of ${new Date(atMs).toISOString()}, ${age} ago`);
   note(`from ${manifest.id} in ${store.location}`);
   if (mayBeOlder) note("the state may be older: that backup does not know its age");
+  if (replaced) note(replacementInWords(replaced));
 }
 
 /** Warns that a restore takes the last state of something that has since left the backups. */

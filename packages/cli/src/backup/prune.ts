@@ -7,6 +7,7 @@ import {
   type Manifest,
   planPrune,
   type PruneRules,
+  replacementInWords,
   storedBackups,
 } from "@meridian/backup";
 import { counted } from "@meridian/input";
@@ -33,9 +34,9 @@ export interface PruneChoice extends StoreChoice {
  */
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
   const { to, dryRun = false, yes = false, output } = choice;
-  const { going, damages, forks, unread } = await plan(choice, rulesOf(choice));
+  const { going, damages, forks, spared, unread } = await plan(choice, rulesOf(choice));
   const ignored = damages.map(({ file, reason }) => `${file} is ${reason}; ignoring its backup`);
-  for (const text of [...forks, ...ignored]) note(text);
+  for (const text of [...forks, ...spared, ...ignored]) note(text);
   if (going.length > 0 && !dryRun && !yes) {
     const what = `${counted(going.length, "backup")} would be deleted`;
     throw usageError(`${what}; list them with --dry-run, or confirm with --yes`);
@@ -60,6 +61,7 @@ async function plan(choice: PruneChoice, rules: PruneRules) {
   const going: Backup[] = [];
   const damages: Damage[] = [];
   const forks: string[] = [];
+  const spared: string[] = [];
   for (const store of places.values()) {
     const deleted = (await storedBackups(store)).filter(({ isDeleted }) => isDeleted);
     const own = backups.filter((it) => it.store === store).map(({ manifest }) => manifest);
@@ -68,9 +70,14 @@ async function plan(choice: PruneChoice, rules: PruneRules) {
     going.push(...found.going.map((manifest) => ({ store, manifest })));
     damages.push(...found.damages);
     forks.push(...found.forks.map((it) => `keeping all of ${store.location}: ${forkInWords(it)}`));
+    const [manifest] = found.spared;
+    if (manifest === undefined) continue;
+    const ids = found.spared.map(({ id }) => id).join(", ");
+    const remedy = "Otherwise delete the folders of the kept backups once you no longer need them";
+    spared.push(`keeping ${ids}: ${replacementInWords({ store, manifest })}. ${remedy}`);
   }
   if (backups.length + going.length === 0) throw usageError(`no backups found in ${choice.to}`);
-  return { going, damages, forks, unread };
+  return { going, damages, forks, spared, unread };
 }
 
 function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {

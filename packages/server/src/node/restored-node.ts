@@ -2,7 +2,13 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-import { type BackupStore, type Beginning, type Choice, recordBeginning } from "@meridian/backup";
+import {
+  type BackupStore,
+  type Beginning,
+  type Choice,
+  recordBeginning,
+  recordName,
+} from "@meridian/backup";
 import { diagnose, durationText, OperatorError } from "@meridian/input";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -139,6 +145,10 @@ async function announce(
       throw new OperatorError("IO", `${what}. ${advice}`, { cause });
     }
     log.warn({ error: what }, "the next restore requires a higher --incarnation");
+    log.warn(
+      { file: recordName(beginning, "begun") },
+      "create this empty file in the backup location, or new backups there count as a rehearsal's",
+    );
     return false;
   }
 }
