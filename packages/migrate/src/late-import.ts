@@ -2,10 +2,10 @@ import type { Meridian } from "@meridian/client";
 import { startOf } from "@meridian/connectors";
 import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
 import { hasCode, InputError } from "@meridian/input";
-import { formerBackendsPath } from "@meridian/tree";
+import { formerBackendsPath, migrationRecordPath } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
-import { readRecord, recordPath } from "./record.ts";
+import { readRecord } from "./record.ts";
 
 /** A cutover, or the removal of a backend. */
 interface FinishedMove {
@@ -33,7 +33,7 @@ export async function refuseLateImport(
 ): Promise<readonly string[]> {
   // A ZooKeeper's subtree has a target of its own, so its record may be above or below `to`.
   const isTree = source.kind === "zookeeper";
-  const around = isTree ? parentsOf([recordPath(to), ...nodes.map(({ path }) => path)]) : [];
+  const around = isTree ? parentsOf([migrationRecordPath(to), ...nodes.map(({ path }) => path)]) : [];
   const targets = around.filter((at) => at !== to);
   const unchecked: string[] = [];
   const isMoved = (address: string, at: string): boolean => {
@@ -91,7 +91,7 @@ async function movesAt(
     });
     const record = stored?.record;
     if (record?.cutOverMs !== undefined) {
-      moves.push({ address: record.source, atMs: record.cutOverMs, node: recordPath(at) });
+      moves.push({ address: record.source, atMs: record.cutOverMs, node: migrationRecordPath(at) });
     }
     const path = formerBackendsPath(at);
     const { text, stat } = await meridian.get(path, { consistency });

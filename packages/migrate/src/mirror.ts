@@ -1,20 +1,13 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { batchesOf, dataBytesMax, differences, parentOf } from "@meridian/tree";
+import { batchesOf, dataBytesMax, differences, migrationRecordPath, parentOf } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
 import { passNumbers } from "./child-numbers.ts";
 import { refusePartial } from "./partial-source.ts";
-import {
-  encodeRecord,
-  isInternal,
-  type MoveRecord,
-  recordNameRefusal,
-  recordPath,
-  type StoredRecord,
-} from "./record.ts";
+import { encodeRecord, isInternal, type MoveRecord, recordNameRefusal, type StoredRecord } from "./record.ts";
 import { digestOf, TargetCopy, type TargetNode } from "./target-copy.ts";
 
 /** Options for `Mirror`. */
@@ -141,7 +134,7 @@ export class Mirror implements AsyncDisposable {
     if (event.kind === "current") return 0;
     const nodes = new Map<string, Value>();
     const ofSessions: string[] = [];
-    const record = recordPath(this.#options.to);
+    const record = migrationRecordPath(this.#options.to);
     for (const node of event.nodes.filter(({ path }) => path !== record)) {
       this.#noteRest(node);
       if (node.ephemeral === true) ofSessions.push(node.path);
@@ -426,7 +419,7 @@ export class Mirror implements AsyncDisposable {
     };
     const record: MultiOperation = {
       kind: "set",
-      path: recordPath(this.#options.to),
+      path: migrationRecordPath(this.#options.to),
       data: encodeRecord(next),
       version: this.#version,
     };

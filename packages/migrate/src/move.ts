@@ -10,6 +10,7 @@ import {
 } from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
+import { migrationRecordPath } from "@meridian/tree";
 import { unreachableCodes } from "@meridian/wire";
 
 import { refuseLateImport } from "./late-import.ts";
@@ -17,7 +18,7 @@ import { MigrationError } from "./migration-error.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
 import { named, type Omission, omissionsOf } from "./omissions.ts";
-import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./record.ts";
+import { encodeRecord, readRecord, type StoredRecord } from "./record.ts";
 import { lostCertificateCheck, refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
 
 /** A migration's source and target. */
@@ -167,13 +168,13 @@ async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> 
   const stored = await recordFor(meridian, move);
   if (stored === undefined) {
     const fresh = { format: 1, source: address, token: "", others: [], currentMs: 0 } as const;
-    const { stat } = await meridian.create(recordPath(to), encodeRecord(fresh), { parents: true });
+    const { stat } = await meridian.create(migrationRecordPath(to), encodeRecord(fresh), { parents: true });
     return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   }
   const { record, version } = stored;
   try {
     // Bumping the version fences any other command that is running this migration.
-    const { stat } = await meridian.set(recordPath(to), encodeRecord(record), { version });
+    const { stat } = await meridian.set(migrationRecordPath(to), encodeRecord(record), { version });
     return { ...stored, version: stat.version };
   } catch (error) {
     // The other command has written the record in the meantime.
@@ -194,7 +195,7 @@ export async function recordFor(meridian: Meridian, move: Move): Promise<StoredR
     return undefined;
   }
   const { record } = stored;
-  const hint = `to start over, run \`meridian delete ${recordPath(to)}\``;
+  const hint = `to start over, run \`meridian delete ${migrationRecordPath(to)}\``;
   if (record.cutOverMs !== undefined) {
     const when = new Date(record.cutOverMs).toISOString();
     throw conflict(`${to} was cut over from ${record.source} at ${when}; ${hint}`);

@@ -1,15 +1,16 @@
 import type { Meridian } from "@meridian/client";
 import { hasCode, InputError } from "@meridian/input";
+import { migrationRecordPath } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
-
-/** Name of the migration record under the target. No etcd key maps to this name. */
-const recordName = "%migration";
 
 /** Maximum paths changed by other clients. Any more suggests that the target is already in use. */
 const othersMax = 1_000;
 
-/** Persistent migration state. Writing it is what marks a transaction as the migration's own. */
+/**
+ * Persistent migration state. Writing it is what marks a transaction as the migration's own. The
+ * ZooKeeper door knows a record by its first two keys.
+ */
 export interface MoveRecord {
   readonly format: 1;
   readonly source: string;
@@ -40,11 +41,6 @@ export function isInternal(path: string): boolean {
   return /\/%(?:!|migration$|passed-)/.test(path);
 }
 
-/** Path of the migration record for a target. */
-export function recordPath(to: string): string {
-  return `${to === "/" ? "" : to}/${recordName}`;
-}
-
 /** Why a source's znode at the record's path is not copied. The text follows the path. */
 export const recordNameRefusal = "has the name of the migration's record: rename it in the source";
 
@@ -58,8 +54,8 @@ export async function readRecord(
   consistency: "strict" | "regional" = "strict",
 ): Promise<StoredRecord | undefined> {
   try {
-    const { text, stat } = await meridian.get(recordPath(to), { consistency });
-    const record = parseRecord(text, recordPath(to));
+    const { text, stat } = await meridian.get(migrationRecordPath(to), { consistency });
+    const record = parseRecord(text, migrationRecordPath(to));
     return { record, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return undefined;

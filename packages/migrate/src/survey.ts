@@ -2,12 +2,12 @@ import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { diagnose, hasCode } from "@meridian/input";
-import { dataBytesMax, isWithin, parentOf, validatePath } from "@meridian/tree";
+import { dataBytesMax, isWithin, migrationRecordPath, parentOf, validatePath } from "@meridian/tree";
 
 import { type Move, readSource, recordFor, refuseUnfitTarget } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
-import { recordNameRefusal, recordPath } from "./record.ts";
+import { recordNameRefusal } from "./record.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 import { lostCertificateCheck } from "./target-guards.ts";
 
@@ -59,7 +59,7 @@ export async function survey(
     const present = target.nodes.get(path)?.digest;
     const reason =
       validatePath(path) ??
-      (path === recordPath(move.to) ? `it ${recordNameRefusal}` : undefined) ??
+      (path === migrationRecordPath(move.to) ? `it ${recordNameRefusal}` : undefined) ??
       (refusal && `it ${refusal}`) ??
       (data.byteLength > dataBytesMax
         ? `it is ${data.byteLength} bytes; the limit is ${dataBytesMax}`
@@ -104,7 +104,7 @@ async function growthOf(
     const present = target.nodes.get(path)?.digest;
     if (present === undefined || present !== digestOf(data)) add(path, data.byteLength);
   }
-  const record = recordPath(to);
+  const record = migrationRecordPath(to);
   if (!(await meridian.exists(record)).exists) add(record, recordBytes + address.length);
   return { nodes: created.size, bytes };
 }
@@ -117,7 +117,7 @@ async function obstaclesTo(
 ): Promise<readonly RejectedNode[]> {
   try {
     const stored = await recordFor(meridian, move);
-    await tryRecordWrite(meridian, recordPath(move.to), stored !== undefined);
+    await tryRecordWrite(meridian, migrationRecordPath(move.to), stored !== undefined);
     await refuseUnfitTarget(meridian, move, snapshot);
     refusePartial(snapshot, move.to, "a cutover would be refused");
     return [];

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import type { Changes, Meridian, NodeChange, Position, Stat } from "@meridian/client";
 import { durationText, hasCode } from "@meridian/input";
 
-import { parentOf } from "@meridian/tree";
+import { migrationRecordPath, parentOf } from "@meridian/tree";
 import { MigrationError } from "./migration-error.ts";
-import { type MoveRecord, recordPath, type StoredRecord } from "./record.ts";
+import { type MoveRecord, type StoredRecord } from "./record.ts";
 
 /** Cached metadata of a target node. */
 export interface TargetNode {
@@ -50,7 +50,7 @@ export class TargetCopy implements AsyncDisposable {
     complete: boolean,
     silenceMsMax = Infinity,
   ) {
-    this.#record = recordPath(to);
+    this.#record = migrationRecordPath(to);
     this.#onOther = onOther;
     this.lost = new Promise((_, reject) => (this.#fail = reject));
     this.lost.catch(() => undefined);

@@ -1,17 +1,17 @@
 import { type Meridian, MeridianError, type ReadOptions } from "@meridian/client";
 import { parseSource } from "@meridian/connectors/address";
+import { migrationRecordPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 
 import { refuseLateImport } from "../src/late-import.ts";
-import { recordPath } from "../src/record.ts";
 
 const records = new Map<string, object>([
-  [recordPath("/r/etcd"), { source: "etcd://old:2379/app/", cutOverMs: 1 }],
-  [recordPath("/r/app"), { source: "zookeeper://old:2181/app", cutOverMs: 1 }],
-  [recordPath("/r/followed"), { source: "etcd://old:2379" }],
+  [migrationRecordPath("/r/etcd"), { source: "etcd://old:2379/app/", cutOverMs: 1 }],
+  [migrationRecordPath("/r/app"), { source: "zookeeper://old:2181/app", cutOverMs: 1 }],
+  [migrationRecordPath("/r/followed"), { source: "etcd://old:2379" }],
 ]);
 
-const denied = new Set([recordPath("/tenants"), recordPath("/tenants/closed/app")]);
+const denied = new Set([migrationRecordPath("/tenants"), migrationRecordPath("/tenants/closed/app")]);
 
 const meridian = {
   get(path: string) {

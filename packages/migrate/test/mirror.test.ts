@@ -1,10 +1,11 @@
 import { connect, type Meridian, systemRuntime } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { Scene } from "@meridian/replica/harness";
+import { migrationRecordPath } from "@meridian/tree";
 import { expect, test, vi } from "vitest";
 
 import { Mirror } from "../src/mirror.ts";
-import { encodeRecord, readRecord, recordPath } from "../src/record.ts";
+import { encodeRecord, readRecord } from "../src/record.ts";
 
 const plan = { cluster: "us-west", voters: 1 };
 const to = "/regions/us-west/copy";
@@ -40,7 +41,7 @@ async function open(
 ): Promise<Mirror> {
   if ((await readRecord(meridian, to)) === undefined) {
     const record = { format: 1, source: "old", token: "", others: [], currentMs: 0 } as const;
-    await meridian.create(recordPath(to), encodeRecord(record), { parents: true });
+    await meridian.create(migrationRecordPath(to), encodeRecord(record), { parents: true });
   }
   const stored = await readRecord(meridian, to);
   if (stored === undefined) throw new Error("the record was written");
@@ -227,10 +228,10 @@ test("a source's znode with the record's name is reported, and the rest is copie
   const kept: string[] = [];
   const mirror = await settled(open(meridian, "zookeeper", { kept }));
   await settled(mirror.apply(whole({ "/%migration": "mine", "/a": "1" })));
-  expect(kept).toEqual([recordPath(to)]);
+  expect(kept).toEqual([migrationRecordPath(to)]);
   expect((await settled(meridian.get(`${to}/a`))).text).toBe("1");
   expect((await settled(readRecord(meridian, to)))?.record.source).toBe("old");
-  await settled(mirror.apply({ kind: "changes", nodes: [], gone: [recordPath(to)] }));
+  await settled(mirror.apply({ kind: "changes", nodes: [], gone: [migrationRecordPath(to)] }));
   expect(mirror.kept.size).toBe(0);
   expect((await settled(readRecord(meridian, to)))?.record.source).toBe("old");
 });

@@ -21,7 +21,7 @@ export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
 export { StoreGuard } from "./access/store-guard.ts";
 export { isPrivate, isTenant, noRole } from "./access/tenants.ts";
-export { formerBackendsPath } from "./authority/former-backends.ts";
+export { formerBackendsPath, migrationRecordPath } from "./authority/move-records.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";

@@ -13,7 +13,6 @@ import {
   raiseRevisions,
 } from "@meridian/migrate";
 import { backendOf } from "@meridian/migrate/backends";
-import { recordPath } from "@meridian/migrate/record";
 
 import { accessTo } from "../connection/fleet-access.ts";
 import { interruption } from "../data/interruption.ts";
@@ -81,7 +80,6 @@ export async function cutover(
       : cutOverBackend(meridian, move, backend, { ...steps, access: accessTo(options) }));
     line.clear();
     if (notRaised !== undefined) note(`${notRaised}; do not use them as fencing tokens`);
-    if (backend === undefined && move.source.kind === "zookeeper") note(recordWarning(move.to));
     if (done.abandoned > 0) {
       note(
         `abandoned ${counted(done.abandoned, "znode")} owned by leases or sessions at ${address}`,
@@ -135,13 +133,6 @@ async function tellDone(address: string, { to, nodes, pauseMs, doors }: Done): P
   else if (doors.length === 0)
     await print(`no door serves ${to}; configure one for ${system} clients\n`);
   else await print(`point ${system} clients to ${doors.join(",")}\n`);
-}
-
-function recordWarning(to: string): string {
-  return (
-    `warning: ZooKeeper's clients see the migration's record among the children of ${to}. ` +
-    `If they take each child for a job or a member, run \`meridian delete ${recordPath(to)}\` first`
-  );
 }
 
 /** Adds to a failure what it leaves, since the operator must know where to start the clients. */

@@ -24,6 +24,8 @@ export interface PlatformView {
   zones(): unknown;
   /** Whether the node's own tree contains a path. */
   has(path: string): boolean;
+  /** The data of a znode in the node's own tree. */
+  dataOf?(path: string): Uint8Array | undefined;
   /** Whether a quota is set on exactly this path. */
   hasQuota?(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */

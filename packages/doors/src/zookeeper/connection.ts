@@ -16,6 +16,7 @@ import type { DoorContext } from "../node/session-link.ts";
 import { ClientIdentities } from "./client-identities.ts";
 import { ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
+import type { HiddenRecords } from "./hidden-records.ts";
 import type { Inspector } from "./inspections.ts";
 import { JuteError } from "./jute/reader.ts";
 import type { Packet } from "./jute/writer.ts";
@@ -46,6 +47,7 @@ export interface ConnectionOptions {
   readonly secretBytes?: ((count: number) => Uint8Array) | undefined;
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
+  readonly hidden: HiddenRecords;
   readonly readers: ReadOnlySessions;
   readonly traffic: Traffic;
   /** See `SessionOptions`. */
@@ -328,7 +330,7 @@ export class ZookeeperConnection implements FlowOwner {
       return this.end("the session belongs to another platform, or its password is invalid");
     }
     const socket = this.#socket;
-    const { context, paths, system, readers } = this.#options;
+    const { context, paths, system, hidden, readers } = this.#options;
     const cut = (reason: string): void => this.#unread.refuse(new Error(reason));
     const charges = (this.#charges = new ConnectionCharges(this.#flow, socket, cut));
     const refusal = charges.enter();
@@ -343,6 +345,7 @@ export class ZookeeperConnection implements FlowOwner {
       context,
       paths,
       system,
+      hidden,
       readers,
       greeting,
       identities,

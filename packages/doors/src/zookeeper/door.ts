@@ -12,6 +12,7 @@ import { AdminPages } from "./admin-pages.ts";
 import { ZookeeperConnection } from "./connection.ts";
 import { DoorFacts, type NodeState } from "./door-facts.ts";
 import { FourLetterWords } from "./four-letter-words.ts";
+import { HiddenRecords } from "./hidden-records.ts";
 import { Traffic } from "./traffic.ts";
 import { ReadOnlySessions } from "./read-only-sessions.ts";
 import { RootedPaths } from "./rooted-paths.ts";
@@ -199,6 +200,7 @@ export class ZookeeperDoor {
       secretBytes: this.#options.secretBytes,
       paths: this.#paths,
       system: this.#system,
+      hidden: new HiddenRecords(this.#options.platform),
       readers: this.#readers,
       traffic: this.#traffic,
       window: this.#window,

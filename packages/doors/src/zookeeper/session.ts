@@ -20,6 +20,7 @@ import type { ClientIdentities } from "./client-identities.ts";
 import { type ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import type { Traffic } from "./traffic.ts";
 import { accepted, expired, type Greeting } from "./handshake.ts";
+import type { HiddenRecords } from "./hidden-records.ts";
 import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
 import type { Received } from "./packet-reader.ts";
@@ -61,6 +62,7 @@ export interface SessionOptions {
   readonly context: DoorContext;
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
+  readonly hidden: HiddenRecords;
   readonly readers: ReadOnlySessions;
   readonly visitor: Visitor;
   readonly identities: ClientIdentities;
@@ -142,8 +144,8 @@ export class ZookeeperSession implements ReadOnlySession {
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
       context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
-    const numbers = { arrivalOf, indexOf, movedStat };
-    this.#translator = { paths, system, watches: this.watches, identities, ...numbers };
+    const more = { hidden: options.hidden, arrivalOf, indexOf, movedStat };
+    this.#translator = { paths, system, watches: this.watches, identities, ...more };
   }
 
   /** The latest zxid that was sent to the client. */
@@ -370,7 +372,8 @@ export class ZookeeperSession implements ReadOnlySession {
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (given) => {
         if (this.#link.hasLeft) return this.#link.onZonesChanged();
-        const answer = this.#translator.system.addTo(request, given);
+        const { system, hidden } = this.#translator;
+        const answer = system.addTo(request, hidden.removeFrom(request, given));
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);

@@ -165,6 +165,7 @@ function viewOf(
     table: () => member.tree.holding.zones,
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
+    dataOf: (path) => member.tree.get(path)?.data,
     hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     isMirrored: mirrorTest(member, root),

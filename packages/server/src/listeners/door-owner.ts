@@ -43,6 +43,7 @@ export function platformOf(
     isGroup: (cluster) => member.tree.isGroup(cluster),
     table: () => member.tree.holding.zones,
     has: (path) => member.tree.stat(path) !== undefined,
+    dataOf: (path) => member.tree.get(path)?.data,
     hasNeighbours: () => member.tree.stores.served.size > 1,
     hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),

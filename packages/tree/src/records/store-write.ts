@@ -1,7 +1,7 @@
 import { isWithin, joinPath, quote, tablesPath } from "@meridian/zones";
 import { refuseWrite } from "../access/access-check.ts";
 import { issuedIn } from "../access/tenants.ts";
-import { formerBackendsPath } from "../authority/former-backends.ts";
+import { formerBackendsPath } from "../authority/move-records.ts";
 import type { AccessOperation, NodeOperation, Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import type { State } from "../state.ts";

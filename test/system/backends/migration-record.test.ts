@@ -1,12 +1,11 @@
 /** What ZooKeeper's clients see of a migration's record. */
 import { expect, test } from "vitest";
 
-import { expectKnownIssue } from "../../known-issues/known-issue.ts";
 import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
-import { createZnodes } from "../backends/znodes.ts";
 import { Cluster } from "../support/cluster.ts";
 import { pythonWith } from "../support/installed.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
+import { createZnodes } from "./znodes.ts";
 
 test("after a cutover, a queue has only the children that it had in ZooKeeper", async (context) => {
   const python = pythonWith("kazoo");
@@ -19,14 +18,9 @@ test("after a cutover, a queue has only the children that it had in ZooKeeper", 
   await using cluster = await Cluster.start(scratch, 1, { doors: { zookeeper: { listen: door } } });
   const move = [`zookeeper://${server.address}/jobs`, "/regions/local/jobs"];
   const cutover = await cluster.run(["migrate", "cutover", ...move, "--yes", "--quiet", "0s"]);
-  const record = "/regions/local/jobs/%migration";
-  const warning = expect.stringContaining(`meridian delete ${record}`);
-  expect([cutover.code, cutover.stderr]).toEqual([0, warning]);
-  const children = createZnodes(python, door, {}, "/jobs");
-  await cluster.run(["delete", record]);
+  expect([cutover.code, cutover.stderr]).toEqual([0, expect.not.stringContaining("%migration")]);
   expect(createZnodes(python, door, {}, "/jobs")).toEqual(["one"]);
-  expectKnownIssue("ZooKeeper's clients see a migration's record", children, {
-    right: ["one"],
-    wrong: ["%migration", "one"],
-  });
+  const status = await cluster.run(["migrate", "status", "/regions/local/jobs"]);
+  expect(status.stdout).toContain("cut over");
+  expect((await cluster.run(["import", ...move])).code).toBe(5);
 });

@@ -1,0 +1,84 @@
+/** What ZooKeeper's clients see of the records below a migration's target. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
+import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
+import * as records from "../../src/zookeeper/protocol/record.ts";
+import { type LiveDoors, openZookeeperDoors } from "../support/live-zookeeper.ts";
+import { bodyOf, creation, RawClient } from "../support/raw-zookeeper.ts";
+
+let live: LiveDoors;
+let client: RawClient;
+
+beforeAll(async () => {
+  live = await openZookeeperDoors();
+  client = new RawClient(live.addresses);
+  client.timeoutMs = 120_000;
+  await client.greet();
+});
+afterAll(() => {
+  client.close();
+  return live.close();
+});
+
+async function call(type: number, body: Buffer) {
+  const reply = await client.call(type, body);
+  if (reply === undefined) throw new Error("the door closed the connection");
+  return reply;
+}
+
+/** Creates a queue with one job and both records. */
+async function migrate(path: string, text = '{"format":1,"source":"zookeeper://old/jobs"}') {
+  for (const name of ["", "/one", "/%migration", "/%!backends"])
+    await call(opcode.create, creation(path + name));
+  const set = { path: `${path}/%migration`, data: Buffer.from(text), version: -1 };
+  await call(opcode.setData, bodyOf(records.setDataRequest, set));
+}
+
+/** The names of the children, and their number by three calls. */
+async function seen(path: string) {
+  const read = (type: number) => call(type, bodyOf(records.pathWatch, { path, watch: false }));
+  const { body } = await read(opcode.getChildren2);
+  const { names } = records.names.read(body);
+  const all = await call(opcode.getAllChildrenNumber, bodyOf(records.pathOnly, { path }));
+  const stats = [body, (await read(opcode.exists)).body].map((it) => records.statOnly.read(it));
+  return [names, ...stats.map(({ stat }) => stat.numChildren), records.count.read(all.body).count];
+}
+
+const removal = (path: string) => bodyOf(records.pathVersion, { path, version: -1 });
+
+/** Deletes paths in a multi, and returns the outcome of each. */
+async function deleteAll(...paths: readonly string[]) {
+  const header = (type: number) =>
+    bodyOf(records.partHeader, { type, isLast: type === opcode.error, error: -1 });
+  const bodies = paths.flatMap((path) => [header(opcode.delete), removal(path)]);
+  const { body } = await call(opcode.multi, Buffer.concat([...bodies, header(opcode.error)]));
+  return paths.map(() => {
+    const { type } = records.partHeader.read(body);
+    return type === opcode.error ? records.errorOnly.read(body).error : "done";
+  });
+}
+
+test("the records are neither listed nor counted, and go only with their parent", async () => {
+  await migrate("/jobs");
+  expect(await seen("/jobs")).toEqual([["one"], 1, 1, 1]);
+  expect((await call(opcode.delete, removal("/jobs"))).error).toBe(errorCode.notEmpty);
+  expect(live.tree.stat("/regions/us-west/jobs")?.numChildren).toBe(3);
+  for (const path of ["/jobs/one", "/jobs"])
+    expect((await call(opcode.delete, removal(path))).error).toBe(0);
+  expect(live.tree.stat("/regions/us-west/jobs")).toBeUndefined();
+});
+
+test("a multi deletes the records with their parent, and answers only for its own parts", async () => {
+  await migrate("/batch");
+  const { notEmpty, noNode, runtimeInconsistency: skipped } = errorCode;
+  expect(await deleteAll("/batch", "/batch/one")).toEqual([notEmpty, skipped]);
+  expect(await deleteAll("/batch/one", "/batch", "/batch")).toEqual([0, 0, noNode]);
+  const paths = ["/batch/one", "/batch/%migration", "/batch"];
+  expect(await deleteAll(...paths)).toEqual(["done", "done", "done"]);
+});
+
+test("an application's znode with the record's name is a child like any other", async () => {
+  await migrate("/app", "mine");
+  expect(await seen("/app")).toEqual([["%migration", "one"], 2, 2, 2]);
+  expect(await deleteAll("/app/one", "/app")).toEqual([0, errorCode.notEmpty]);
+});
