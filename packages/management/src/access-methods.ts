@@ -7,23 +7,8 @@ import {
   revokeAccess,
 } from "@meridian/admin";
 import type { ManagementHandlers } from "@meridian/transport";
-import {
-  type AccessTable,
-  faultOfIdentity,
-  isSuper,
-  isWithin,
-  lockoutByRules,
-  validatePath,
-  type Verb,
-  verbs,
-} from "@meridian/tree";
-import {
-  blocked,
-  type Encodable,
-  type IAccessPolicy,
-  type IChangeAccessRequest,
-  MeridianError,
-} from "@meridian/wire";
+import { type AccessTable, faultOfIdentity, isLockout, isSuper, isWithin, validatePath, type Verb, verbs } from "@meridian/tree";
+import { blocked, type Encodable, hasCode, type IAccessPolicy, type IChangeAccessRequest, MeridianError } from "@meridian/wire";
 import type { TreeContext } from "./admin-context.ts";
 import { CallerTree } from "./caller-tree.ts";
 
@@ -104,8 +89,9 @@ function verbOf(text: string): Verb {
 
 /** The tree calls a lockout a bad argument, but the request is well formed. */
 function blockLockout(error: unknown): never {
-  const isLockout = error instanceof MeridianError && error.description.includes(lockoutByRules);
-  throw isLockout ? blocked(error.description) : error;
+  if (!hasCode(error, "BAD_ARGUMENTS")) throw error;
+  const { description: message, hint } = error;
+  throw isLockout({ message, hint }) ? blocked(message) : error;
 }
 
 function checkIdentity(identity: string): void {

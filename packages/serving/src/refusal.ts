@@ -14,8 +14,9 @@ export interface Refusal {
   /**
    * Details that depend on the code. For MOVED, the cluster that owns the path. For NOT_LEADER, the
    * leader. For OVERLOADED, "watchesMax" if the caller must cancel other watches first. For
-   * QUOTA_EXCEEDED, "full" if disk or memory is exhausted. For GLOBAL_UNAVAILABLE and
-   * REGION_UNAVAILABLE, "silent" if the cluster has been away for too long to wait for it.
+   * QUOTA_EXCEEDED, "full" if disk or memory is exhausted, and "quota:PATH" for a quota. For
+   * GLOBAL_UNAVAILABLE and REGION_UNAVAILABLE, "silent" if the cluster has been away for too long
+   * to wait for it.
    */
   readonly hint?: string;
   readonly retryAfterMs?: number;

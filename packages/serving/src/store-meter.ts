@@ -2,6 +2,7 @@ import { isRefusalBy, isWithin, type QuotaUsage } from "@meridian/tree";
 import { errorCodeNumber } from "@meridian/wire";
 import type { Clock } from "./clock.ts";
 import { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
+import type { Refusal } from "./refusal.ts";
 import type { ServingNode } from "./serving-node.ts";
 
 /** What a node has served to the clients of one store since it started. */
@@ -68,14 +69,14 @@ export class StoreMeter extends OperationMeter {
     this.#member = member;
   }
 
-  /** Counts a refusal. A full disk has a quota's code, so only `message` tells them apart. */
-  override refuse(code: number, message: string = ""): void {
+  /** Counts a refusal. A full disk has a quota's code, so only `limit` tells them apart. */
+  override refuse(code: number, limit?: Pick<Refusal, "message" | "hint">): void {
     super.refuse(code);
-    if (code !== overQuota) return;
+    if (code !== overQuota || limit === undefined) return;
     const { tree } = this.#member;
     const quota = tree
       .quotas()
-      .find((it) => isWithin(this.root, it.path) && isRefusalBy(it, message));
+      .find((it) => isWithin(this.root, it.path) && isRefusalBy(it, limit));
     if (quota === undefined) return;
     const { nodes, bytes } = tree.stores.sizeOf(this.root);
     this.#refusal = { quota, nodes, bytes };

@@ -77,7 +77,7 @@ export {
   settledMax,
 } from "./provisional/provisional-writes.ts";
 export { eraOf, termOfNewEra } from "./era.ts";
-export { lockoutByRules } from "./access/access-check.ts";
+export { isLockout } from "./access/access-check.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";
 export { parseQuotas, type Quota } from "./quotas/quota-table.ts";

@@ -67,7 +67,7 @@ export type Result =
       readonly kind: "failed";
       readonly code: TreeErrorCode;
       readonly message: string;
-      /** With code MOVED: the cluster that owns the path. */
+      /** See `Failure.hint`. */
       readonly hint: string;
       /** For a failed multi: the result of each part. */
       readonly parts: readonly PartResult[];

@@ -1,12 +1,5 @@
 import { expect, test } from "vitest";
-import {
-  AccessRules,
-  type AccessRule,
-  type AccessTable,
-  parseAccess,
-  type Verb,
-  verbs,
-} from "../src/index.ts";
+import { type AccessRule, AccessRules, type AccessTable, isLockout, parseAccess, type Verb, verbs } from "../src/index.ts";
 import { Cluster, codeOf, create, Edge, set } from "./support/cluster.ts";
 import { pick as pickWith, seeded } from "./support/random.ts";
 
@@ -115,6 +108,9 @@ test("rules that would lock their writer out are refused, unless they say that i
   const { result } = write(cluster, table);
   expect(result).toMatchObject({ code: "BAD_ARGUMENTS" });
   expect(JSON.stringify(result)).toContain(`would lock out ${root}`);
+  const { message = "", hint = "" } = result.kind === "failed" ? result : {};
+  expect([isLockout({ message: "reworded", hint }), isLockout({ message })]).toEqual([true, true]);
+  expect(isLockout({ message: `unknown key "${message}"` })).toBe(false);
   expect(codeOf(write(cluster, table, []))).toBe("BAD_ARGUMENTS");
   expect(codeOf(write(cluster, { ...table, forced: true }))).toBe("");
   expect(codeOf(write(cluster, tableOf([])))).toBe("PERMISSION_DENIED");

@@ -1,12 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  type Applied,
-  isWithin,
-  type NodeOperation,
-  type Operation,
-  parentOf,
-} from "../src/index.ts";
+import { type Applied, isRefusalBy, isWithin, type NodeOperation, type Operation, parentOf } from "../src/index.ts";
 import { NodeStore } from "../src/nodes/node-store.ts";
 import { Znode } from "../src/nodes/znode.ts";
 import { churn } from "./support/churn.ts";
@@ -470,4 +464,16 @@ test("a multi of an earlier release is checked part by part, as it was then", ()
   tree.create("/global/a/old");
   const operations = [create("/global/a/new"), remove("/global/a/old")];
   expect(codeOf(tree.apply({ kind: "multi", operations }))).toBe("QUOTA_EXCEEDED");
+});
+
+test("a refusal names its quota in the hint, and that of an earlier release in the message", () => {
+  const tree = new Cluster("global");
+  const [quota, other] = [{ path: "/a", nodesMax: 1 }, { path: "/" }];
+  tree.create("/a", "");
+  limit(tree, quota);
+  const { result } = tree.create("/a/b", "");
+  const { message = "", hint = "" } = result.kind === "failed" ? result : {};
+  for (const refusal of [{ message: "reworded", hint }, { message }])
+    expect([isRefusalBy(quota, refusal), isRefusalBy(other, refusal)]).toEqual([true, false]);
+  expect(isRefusalBy(quota, { message, hint: "full" })).toBe(false);
 });

@@ -38,8 +38,8 @@ export interface Protocol<Request, Response> {
   bytesOf(response: Response): number;
   /** The numeric Meridian error code of a response; undefined if the request succeeded. */
   errorOf(response: Response): number | undefined;
-  /** The message of a response's `QUOTA_EXCEEDED` in Meridian's words, which name the limit. */
-  messageOf(response: Response): string | undefined;
+  /** What the node said of a response's `QUOTA_EXCEEDED`, which names the limit. */
+  limitOf(response: Response): Pick<Refusal, "message" | "hint"> | undefined;
   /** Reports a request's writes, or its denial, to the audit log. */
   report(audit: CallAudit, caller: Principal, request: Request, response: Response): void;
 }
@@ -114,7 +114,7 @@ export class Call<Request, Response> {
     this.#timedForStore?.();
     if (code !== undefined) {
       meter?.refuse(code);
-      this.caller.storeMeter?.refuse(code, protocol.messageOf(response));
+      this.caller.storeMeter?.refuse(code, protocol.limitOf(response));
       this.#recorders.onRefusal?.(this.caller, protocol.operationOf(this.request), code);
     }
     this.#span?.end(code === undefined ? undefined : errorCodeName(code));

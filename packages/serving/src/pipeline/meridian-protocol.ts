@@ -41,7 +41,7 @@ export const meridianProtocol: Protocol<IRequest, Encodable<IResponse>> = {
     return bytes;
   },
   errorOf: ({ error }) => error?.code,
-  messageOf: ({ error }) => error?.message,
+  limitOf: ({ error }) => error && { message: error.message ?? "", hint: error.hint ?? "" },
   report(audit, caller, request, response) {
     const code = response.error?.code;
     if (code === denied || code === outside) return reportDenial(audit, caller, request, response);

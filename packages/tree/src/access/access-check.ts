@@ -53,21 +53,29 @@ export function refuseWrite(
   return refuseByRules(rules, identities, verb, path);
 }
 
-/** How the description of a lockout by access rules begins. */
-export const lockoutByRules = "these access rules would lock out";
+const lockoutOpening = "these access rules would lock out";
+const lockoutHint = "lockout";
 
-/** Describes why a new table would lock its writer out, or returns undefined. */
-export function faultOfLockout(
+/**
+ * Whether a `BAD_ARGUMENTS` comes from `refuseLockout`. Servers of 0.6.0 and earlier send no hint,
+ * so their message decides.
+ */
+export function isLockout({ message, hint = "" }: Pick<Failure, "message" | "hint">): boolean {
+  return hint === "" ? message.startsWith(lockoutOpening) : hint === lockoutHint;
+}
+
+/** Refuses a new table that would lock its writer out. */
+export function refuseLockout(
   table: AccessTable,
   { identities = anonymous }: Issuer,
-): string | undefined {
+): Failure | undefined {
   if (table.forced === true || isSuper(identities)) return undefined;
   if (new AccessRules(table).permits(identities, "admin", accessPath)) return undefined;
   const [writer = "anyone"] = identities;
   const who = identities.length === 0 ? "you, a caller without an identity" : identities.join(", ");
-  return (
-    `${lockoutByRules} ${who}: grant yourself admin on ${accessPath} first, ` +
+  const message =
+    `${lockoutOpening} ${who}: grant yourself admin on ${accessPath} first, ` +
     `for example with \`meridian access grant '${writer}' / --verbs all\`, or force the ` +
-    "change"
-  );
+    "change";
+  return { code: "BAD_ARGUMENTS", message, hint: lockoutHint };
 }

@@ -25,7 +25,7 @@ import { otherShares, sumOf } from "./addition.ts";
 import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
 import { invariant } from "../invariant.ts";
-import { recordAt } from "../records/records.ts";
+import { recordAt, refusalFor } from "../records/records.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
 import { storesPath } from "../stores/store-table.ts";
@@ -454,7 +454,7 @@ function refuseData(
   const tooLarge = refuseSizeOfData(data, boundsOf(issuer));
   if (tooLarge !== undefined || record?.path !== path) return tooLarge;
   const fault = record.faultOf?.(data, issuer.identities ?? [], state);
-  return fault === undefined ? undefined : { code: "BAD_ARGUMENTS", message: fault };
+  return fault === undefined ? undefined : refusalFor(fault);
 }
 
 function set(

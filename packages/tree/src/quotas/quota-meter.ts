@@ -254,9 +254,23 @@ function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
   });
 }
 
-/** Whether the message of a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. */
-export function isRefusalBy(quota: Quota, message: string): boolean {
-  return message.startsWith(openingOf(quota));
+/**
+ * Whether a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. Servers of 0.6.0 and
+ * earlier send no hint, so their message decides.
+ */
+export function isRefusalBy(
+  quota: Quota,
+  { message, hint = "" }: Pick<Failure, "message" | "hint">,
+): boolean {
+  return hint === "" ? message.startsWith(openingOf(quota)) : hint === hintOf(quota);
+}
+
+function exceeded(quota: Quota, rest: string): Failure {
+  return { code: "QUOTA_EXCEEDED", message: `${openingOf(quota)} ${rest}`, hint: hintOf(quota) };
+}
+
+function hintOf({ path }: Quota): string {
+  return `quota:${path}`;
 }
 
 /** The first words of each refusal by a quota. */
@@ -305,13 +319,12 @@ function refuseExcess(
 ): Failure | undefined {
   if (countedTo !== undefined) return undefined;
   const { nodesMax = Infinity, bytesMax = Infinity } = quota;
-  const of = openingOf(quota);
   const left = "the multi would bring the total to";
   if (moreNodes > 0 && nodes > nodesMax) {
-    return { code: "QUOTA_EXCEEDED", message: `${of} ${nodesMax} nodes: ${left} ${nodes}` };
+    return exceeded(quota, `${nodesMax} nodes: ${left} ${nodes}`);
   }
   if (moreBytes <= 0 || bytes <= bytesMax) return undefined;
-  return { code: "QUOTA_EXCEEDED", message: `${of} ${bytesMax} bytes: ${left} ${bytes}` };
+  return exceeded(quota, `${bytesMax} bytes: ${left} ${bytes}`);
 }
 
 function refuse(
@@ -322,14 +335,11 @@ function refuse(
 ): Failure | undefined {
   if (countedTo !== undefined) return undefined;
   const { nodesMax = Infinity, bytesMax = Infinity } = quota;
-  const of = openingOf(quota);
   if (moreNodes > 0 && nodes + moreNodes > nodesMax) {
-    const message =
-      `${of} ${nodesMax} nodes and ${nodes} already exist, ` +
-      `so ${quote(path)} cannot be created`;
-    return { code: "QUOTA_EXCEEDED", message };
+    const found = `${nodes} already exist, so ${quote(path)} cannot be created`;
+    return exceeded(quota, `${nodesMax} nodes and ${found}`);
   }
   if (bytes + moreBytes <= bytesMax) return undefined;
   const found = `${bytes} are in use and ${quote(path)} would add ${moreBytes}`;
-  return { code: "QUOTA_EXCEEDED", message: `${of} ${bytesMax} bytes: ${found}` };
+  return exceeded(quota, `${bytesMax} bytes: ${found}`);
 }

@@ -8,7 +8,7 @@ import { keyAt } from "../keys/key-path.ts";
 import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "../values/operation.ts";
-import { markersOf, recordAt, recordsNear, type SystemRecord, systemRecords } from "./records.ts";
+import { type Fault, markersOf, recordAt, recordsNear, refusalFor, type SystemRecord, systemRecords } from "./records.ts";
 import { refuseStoreWrite, refuseSubtreeDeletion } from "./store-write.ts";
 
 /** The origin of a write. */
@@ -84,8 +84,8 @@ function refuseChange(
   if (way !== "values" && isOfServer(writer) && recordAt(step.path)?.writer !== "founder")
     return undefined;
   const { identities = [] } = writer;
-  const message = faultOfChange(step) ?? faultOfData(state, step, way, identities);
-  if (message === undefined) return undefined;
+  const fault = faultOfChange(step) ?? faultOfData(state, step, way, identities);
+  if (fault === undefined) return undefined;
   // A restore by an earlier release creates each node, and leaves an equal one alone.
   const exists =
     step.kind === "create" &&
@@ -93,10 +93,8 @@ function refuseChange(
     state.nodes.get(step.path) !== undefined;
   return (
     (state.rules && refuseByRules(state.rules, identities, "admin", step.path)) ??
-    refuseRevoker(identities, step.kind, step.path) ?? {
-      code: exists ? "NODE_EXISTS" : "BAD_ARGUMENTS",
-      message,
-    }
+    refuseRevoker(identities, step.kind, step.path) ??
+    (exists ? { code: "NODE_EXISTS", message: refusalFor(fault).message } : refusalFor(fault))
   );
 }
 
@@ -129,7 +127,7 @@ function faultOfData(
   change: Change,
   way: Operation["kind"],
   identities: readonly string[],
-): string | undefined {
+): Fault | undefined {
   if (!("data" in change) || change.data === undefined) return undefined;
   const { path, data } = change;
   // `writeNode` calls `faultOf` for the other writes, after it has checked their versions.

@@ -12,11 +12,12 @@ import {
   zonesPath,
   type ZoneTable,
 } from "@meridian/zones";
-import { faultOfLockout } from "../access/access-check.ts";
+import { refuseLockout } from "../access/access-check.ts";
 import { parseAccess } from "../access/access-table.ts";
 import { tokensPath } from "../access/issued-tokens.ts";
 import { faultOfRevocations, revocationsPath } from "../access/revocations.ts";
 import { faultOfStranded } from "../earlier/stranded-writes.ts";
+import type { Failure } from "../failure.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
 import type { State } from "../state.ts";
 import { parseStores, storesPath } from "../stores/store-table.ts";
@@ -38,7 +39,15 @@ export interface SystemRecord {
     data: Uint8Array,
     identities: readonly string[],
     state: State,
-  ) => string | undefined;
+  ) => Fault | undefined;
+}
+
+/** Why a write is invalid: the message of a `BAD_ARGUMENTS`, or a whole refusal. */
+export type Fault = string | Failure;
+
+/** The refusal for a fault. */
+export function refusalFor(fault: Fault): Failure {
+  return typeof fault === "string" ? { code: "BAD_ARGUMENTS", message: fault } : fault;
 }
 
 /** The records of the cluster that stores the zone table. Each group has only its markers. */
@@ -131,9 +140,9 @@ function faultOfStores(data: Uint8Array): string | undefined {
 }
 
 /** Checks new access rules. They must be valid, and must not lock their writer out. */
-function faultOfAccess(data: Uint8Array, identities: readonly string[]): string | undefined {
+function faultOfAccess(data: Uint8Array, identities: readonly string[]): Fault | undefined {
   const table = parseAccess(utf8Text(data));
-  return typeof table === "string" ? table : faultOfLockout(table, { session: 0, identities });
+  return typeof table === "string" ? table : refuseLockout(table, { session: 0, identities });
 }
 
 function faultOfTable(state: State, table: ZoneTable): string | undefined {

@@ -6,7 +6,7 @@ import { DeniedKeys } from "../auth/denied-keys.ts";
 import type { KeyUse } from "../auth/rule-guard.ts";
 import type { KeyValue, ResponseOperation, TxnRequest } from "../protocol/messages.ts";
 import { type CallName, ruleOf, rules } from "../protocol/rules.ts";
-import { meridianCodeOf, meridianMessageOf } from "../protocol/status.ts";
+import { limitOf, meridianCodeOf } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 
 /** A method call, such as `KV/Put`, or one message on a stream. */
@@ -56,7 +56,7 @@ export function etcdProtocol(
     bytesOf: (outcome) => ("answer" in outcome ? bytesOf(outcome.answer ?? {}) : 0),
     errorOf: (outcome) =>
       "error" in outcome ? errorCodeNumber(meridianCodeOf(outcome.error)) : undefined,
-    messageOf: (outcome) => ("error" in outcome ? meridianMessageOf(outcome.error) : undefined),
+    limitOf: (outcome) => ("error" in outcome ? limitOf(outcome.error) : undefined),
     // `Store` reports the written keys, because a request does not list all of them.
     report(audit, caller, { name, message }, outcome) {
       if ("answer" in outcome) {

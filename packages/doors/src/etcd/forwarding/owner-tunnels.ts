@@ -257,6 +257,6 @@ function passOn(error: unknown): undefined {
 /** The error for a member that took no tunnel. Another may, unless residency is the reason. */
 function passedBy(error: Error): Error {
   if (error instanceof MeridianError && error.code === "RESIDENCY_DENIED")
-    return errorOfRefusal({ code: error.code, message: error.description });
+    return errorOfRefusal({ code: error.code, message: error.description, hint: error.hint });
   return new MeridianError("NOT_LEADER", error.message);
 }

@@ -19,27 +19,29 @@ export const StatusCode = {
   UNAUTHENTICATED: 16,
 } as const;
 
+type Limit = Pick<Refusal, "message" | "hint">;
+
 /** An etcd-compatible error. Clients match on both its code and its message. */
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: number;
   /** The equivalent error code in Meridian's protocol, for metrics and traces. */
   readonly meridianCode: MeridianErrorCode;
-  /** For a lack of space, the node's own message. etcd's text does not name the limit. */
-  readonly meridianMessage: string | undefined;
+  /** For a lack of space, the node's own refusal. etcd's text does not name the limit. */
+  readonly limit: Limit | undefined;
 
   constructor(
     code: number,
     message: string,
     options?: ErrorOptions & {
       readonly meridianCode?: MeridianErrorCode | undefined;
-      readonly meridianMessage?: string | undefined;
+      readonly limit?: Limit | undefined;
     },
   ) {
     super(message, options);
     this.code = code;
     this.meridianCode = options?.meridianCode ?? byStatus.get(code) ?? "BAD_ARGUMENTS";
-    this.meridianMessage = options?.meridianMessage;
+    this.limit = options?.limit;
   }
 }
 
@@ -162,10 +164,10 @@ export function refusal(reason: RefusalReason): EtcdError {
 /** A flood gets thousands of these a second, and a new stack trace costs more than a request. */
 const tooManyRequests = errorFor("tooManyRequests");
 
-function errorFor(reason: RefusalReason, meridianMessage?: string): EtcdError {
+function errorFor(reason: RefusalReason, limit?: Limit): EtcdError {
   const [code, text] = texts[reason];
   const [meridianCode] = reasons.find(([, known]) => known === reason) ?? [];
-  return new EtcdError(code, `etcdserver: ${text}`, { meridianCode, meridianMessage });
+  return new EtcdError(code, `etcdserver: ${text}`, { meridianCode, limit });
 }
 
 /** The error for a request that etcd serves and the door does not. */
@@ -180,9 +182,10 @@ export function beyondHeap(message: string): EtcdError {
 }
 
 /** Converts a node's refusal to an error, using etcd's equivalent if there is one. */
-export function errorOfRefusal({ code, message }: Pick<Refusal, "code" | "message">): EtcdError {
+export function errorOfRefusal(refused: Limit & Pick<Refusal, "code">): EtcdError {
+  const { code, message } = refused;
   const [, reason] = reasons.find(([known]) => known === code) ?? [];
-  if (reason === "noSpace") return errorFor(reason, message);
+  if (reason === "noSpace") return errorFor(reason, refused);
   if (reason !== undefined) return refusal(reason);
   const status = code === "BAD_PATH" ? INVALID_ARGUMENT : FAILED_PRECONDITION;
   return new EtcdError(status, `meridian: ${message}`, { meridianCode: code });
@@ -202,9 +205,9 @@ export function meridianCodeOf(error: unknown): MeridianErrorCode {
   return error instanceof EtcdError ? error.meridianCode : "UNKNOWN";
 }
 
-/** See `EtcdError.meridianMessage`. */
-export function meridianMessageOf(error: unknown): string | undefined {
-  return error instanceof EtcdError ? error.meridianMessage : undefined;
+/** See `EtcdError.limit`. */
+export function limitOf(error: unknown): Limit | undefined {
+  return error instanceof EtcdError ? error.limit : undefined;
 }
 
 const movedText = "meridian: the store has moved: try again";

@@ -163,7 +163,7 @@ function late(address: string): MeridianError {
  */
 function errorOf(reason: Error | undefined, isPatient: boolean): Error {
   if (reason instanceof MeridianError && reason.code === "RESIDENCY_DENIED")
-    return errorOfRefusal({ code: reason.code, message: reason.description });
+    return errorOfRefusal({ code: reason.code, message: reason.description, hint: reason.hint });
   if (!isPatient) return refusal("noLeader");
   return new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
 }
