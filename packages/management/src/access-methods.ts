@@ -7,8 +7,24 @@ import {
   revokeAccess,
 } from "@meridian/admin";
 import type { ManagementHandlers } from "@meridian/transport";
-import { type AccessTable, faultOfIdentity, isLockout, isSuper, isWithin, validatePath, type Verb, verbs } from "@meridian/tree";
-import { blocked, type Encodable, hasCode, type IAccessPolicy, type IChangeAccessRequest, MeridianError } from "@meridian/wire";
+import {
+  type AccessTable,
+  faultOfIdentity,
+  isLockout,
+  isSuper,
+  isWithin,
+  validatePath,
+  type Verb,
+  verbs,
+} from "@meridian/tree";
+import {
+  blocked,
+  type Encodable,
+  hasCode,
+  type IAccessPolicy,
+  type IChangeAccessRequest,
+  MeridianError,
+} from "@meridian/wire";
 import type { TreeContext } from "./admin-context.ts";
 import { CallerTree } from "./caller-tree.ts";
 

@@ -33,7 +33,9 @@ export async function refuseLateImport(
 ): Promise<readonly string[]> {
   // A ZooKeeper's subtree has a target of its own, so its record may be above or below `to`.
   const isTree = source.kind === "zookeeper";
-  const around = isTree ? parentsOf([migrationRecordPath(to), ...nodes.map(({ path }) => path)]) : [];
+  const around = isTree
+    ? parentsOf([migrationRecordPath(to), ...nodes.map(({ path }) => path)])
+    : [];
   const targets = around.filter((at) => at !== to);
   const unchecked: string[] = [];
   const isMoved = (address: string, at: string): boolean => {

@@ -1,13 +1,25 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { batchesOf, dataBytesMax, differences, migrationRecordPath, parentOf } from "@meridian/tree";
+import {
+  batchesOf,
+  dataBytesMax,
+  differences,
+  migrationRecordPath,
+  parentOf,
+} from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
 import { passNumbers } from "./child-numbers.ts";
 import { refusePartial } from "./partial-source.ts";
-import { encodeRecord, isInternal, type MoveRecord, recordNameRefusal, type StoredRecord } from "./record.ts";
+import {
+  encodeRecord,
+  isInternal,
+  type MoveRecord,
+  recordNameRefusal,
+  type StoredRecord,
+} from "./record.ts";
 import { digestOf, TargetCopy, type TargetNode } from "./target-copy.ts";
 
 /** Options for `Mirror`. */

@@ -168,7 +168,9 @@ async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> 
   const stored = await recordFor(meridian, move);
   if (stored === undefined) {
     const fresh = { format: 1, source: address, token: "", others: [], currentMs: 0 } as const;
-    const { stat } = await meridian.create(migrationRecordPath(to), encodeRecord(fresh), { parents: true });
+    const { stat } = await meridian.create(migrationRecordPath(to), encodeRecord(fresh), {
+      parents: true,
+    });
     return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   }
   const { record, version } = stored;

@@ -2,7 +2,13 @@ import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { diagnose, hasCode } from "@meridian/input";
-import { dataBytesMax, isWithin, migrationRecordPath, parentOf, validatePath } from "@meridian/tree";
+import {
+  dataBytesMax,
+  isWithin,
+  migrationRecordPath,
+  parentOf,
+  validatePath,
+} from "@meridian/tree";
 
 import { type Move, readSource, recordFor, refuseUnfitTarget } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";

@@ -11,7 +11,10 @@ const records = new Map<string, object>([
   [migrationRecordPath("/r/followed"), { source: "etcd://old:2379" }],
 ]);
 
-const denied = new Set([migrationRecordPath("/tenants"), migrationRecordPath("/tenants/closed/app")]);
+const denied = new Set([
+  migrationRecordPath("/tenants"),
+  migrationRecordPath("/tenants/closed/app"),
+]);
 
 const meridian = {
   get(path: string) {

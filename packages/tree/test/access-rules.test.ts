@@ -1,5 +1,13 @@
 import { expect, test } from "vitest";
-import { type AccessRule, AccessRules, type AccessTable, isLockout, parseAccess, type Verb, verbs } from "../src/index.ts";
+import {
+  type AccessRule,
+  AccessRules,
+  type AccessTable,
+  isLockout,
+  parseAccess,
+  type Verb,
+  verbs,
+} from "../src/index.ts";
 import { Cluster, codeOf, create, Edge, set } from "./support/cluster.ts";
 import { pick as pickWith, seeded } from "./support/random.ts";
 

@@ -1,6 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Applied, isRefusalBy, isWithin, type NodeOperation, type Operation, parentOf } from "../src/index.ts";
+import {
+  type Applied,
+  isRefusalBy,
+  isWithin,
+  type NodeOperation,
+  type Operation,
+  parentOf,
+} from "../src/index.ts";
 import { NodeStore } from "../src/nodes/node-store.ts";
 import { Znode } from "../src/nodes/znode.ts";
 import { churn } from "./support/churn.ts";

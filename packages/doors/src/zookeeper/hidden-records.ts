@@ -1,6 +1,12 @@
-import { formerBackendsPath, migrationRecordPath, nameOf } from "@meridian/tree";
+import {
+  formerBackendsPath,
+  migrationRecordPath,
+  nameOf,
+  UnreadableValueError,
+} from "@meridian/tree";
 import type { Encodable, IRequest, IResponse, IStat } from "@meridian/wire";
 import type { PlatformView } from "../node/clusters.ts";
+import { Unanswerable } from "./translation/plan.ts";
 
 const migrationName = nameOf(migrationRecordPath("/"));
 const backendsName = nameOf(formerBackendsPath("/"));
@@ -70,8 +76,13 @@ export class HiddenRecords {
 
   /** Whether the child with the record's name is a record; undefined if this node has none. */
   #isMigrated(path: string): boolean | undefined {
-    const data = this.#platform?.dataOf?.(migrationRecordPath(path));
-    return data && migrationStart.equals(data.subarray(0, migrationStart.length));
+    try {
+      const data = this.#platform?.dataOf?.(migrationRecordPath(path));
+      return data && migrationStart.equals(data.subarray(0, migrationStart.length));
+    } catch (cause) {
+      if (!(cause instanceof UnreadableValueError)) throw cause;
+      throw new Unanswerable(cause.message, { cause });
+    }
   }
 }
 

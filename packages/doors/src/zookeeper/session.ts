@@ -373,7 +373,9 @@ export class ZookeeperSession implements ReadOnlySession {
       this.#link.submit(request, (given) => {
         if (this.#link.hasLeft) return this.#link.onZonesChanged();
         const { system, hidden } = this.#translator;
-        const answer = system.addTo(request, hidden.removeFrom(request, given));
+        const shown = this.#unlessUnanswerable(() => hidden.removeFrom(request, given));
+        if (shown === undefined) return;
+        const answer = system.addTo(request, shown);
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);

@@ -8,7 +8,15 @@ import { keyAt } from "../keys/key-path.ts";
 import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "../values/operation.ts";
-import { type Fault, markersOf, recordAt, recordsNear, refusalFor, type SystemRecord, systemRecords } from "./records.ts";
+import {
+  type Fault,
+  markersOf,
+  recordAt,
+  recordsNear,
+  refusalFor,
+  type SystemRecord,
+  systemRecords,
+} from "./records.ts";
 import { refuseStoreWrite, refuseSubtreeDeletion } from "./store-write.ts";
 
 /** The origin of a write. */

@@ -31,7 +31,16 @@ import {
   type Translator,
 } from "./plan.ts";
 import { replyData } from "./read.ts";
-import { deletionsOf, failureAmong, readContainer, readCreate, readCreateTtl, readDelete, readSet, replyCreated } from "./write.ts";
+import {
+  deletionsOf,
+  failureAmong,
+  readContainer,
+  readCreate,
+  readCreateTtl,
+  readDelete,
+  readSet,
+  replyCreated,
+} from "./write.ts";
 
 /** One operation of a multi, and the encoder of its result. */
 interface Part {

@@ -1,4 +1,14 @@
-import { CreateMode, type Encodable, errorCodeNumber, type ICreate, type IDelete, type IMultiOperation, type INode, type ISetData, MultiOutcome } from "@meridian/wire";
+import {
+  CreateMode,
+  type Encodable,
+  errorCodeNumber,
+  type ICreate,
+  type IDelete,
+  type IMultiOperation,
+  type INode,
+  type ISetData,
+  MultiOutcome,
+} from "@meridian/wire";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
@@ -13,7 +23,17 @@ import {
   statOnly,
 } from "../protocol/record.ts";
 import { sparing } from "../client-identities.ts";
-import { answered, codeOf, codeOfNode, done, type Plan, type Reply, statOf, type Translator, Unanswerable } from "./plan.ts";
+import {
+  answered,
+  codeOf,
+  codeOfNode,
+  done,
+  type Plan,
+  type Reply,
+  statOf,
+  type Translator,
+  Unanswerable,
+} from "./plan.ts";
 
 /** ZooKeeper's `CreateMode` values, indexed by flag. */
 const modes: readonly CreateMode[] = [
