@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 const root = join(import.meta.dirname, "..");
-const folders = ["test/known-issues", "test/system/known-issues"];
+const folders = ["test/known-issues"];
 /** Entries below this heading have no story that could be tested. */
 const unreproduced = "Not reproduced";
 

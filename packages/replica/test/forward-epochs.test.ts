@@ -1,4 +1,4 @@
-import { termOfNewEra } from "@meridian/tree";
+import { termOfNewEra } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { firstEpochOf, termOfEpoch } from "../src/forwarding/forward-inbox.ts";
 

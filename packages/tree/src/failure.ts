@@ -4,7 +4,7 @@ import type { PartResult, Result, TreeErrorCode } from "./result.ts";
 export interface Failure {
   readonly code: TreeErrorCode;
   readonly message: string;
-  /** With code MOVED: the cluster that owns the path. Otherwise the cause, if the code has several. */
+  /** With code MOVED: the cluster that owns the path. Otherwise it may name the cause. */
   readonly hint?: string;
 }
 

@@ -76,7 +76,6 @@ export {
   type Settlement,
   settledMax,
 } from "./provisional/provisional-writes.ts";
-export { eraOf, termOfNewEra } from "./era.ts";
 export { isLockout } from "./access/access-check.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";

@@ -2,6 +2,7 @@ export { clientFramePortions } from "./client-frame-portions.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
 export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";
+export { eraOf, termOfNewEra } from "./era.ts";
 export {
   blocked,
   copiedHint,

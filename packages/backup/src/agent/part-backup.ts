@@ -1,8 +1,7 @@
 import type { FleetStatus } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { durationText } from "@meridian/input";
-import { eraOf } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { eraOf, MeridianError } from "@meridian/wire";
 import type { Lack, Manifest } from "../archive/format.ts";
 import { createBackup, type CreateOptions } from "../create.ts";
 import { lackInWords, lacksOf, uncovered } from "../lacks.ts";

@@ -63,7 +63,7 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   return found.map((it) => withRecord(it, restores));
 }
 
-/** Adds `recordedIncarnation`. Nodes cannot start from a subtree, so its location has no records. */
+/** Adds `recordedIncarnation`. No node starts from a subtree, so its location has no records. */
 function withRecord(manifest: Manifest, restores: Restores): Manifest {
   const { running, path, region = "", incarnations = {} } = manifest;
   // A region that is only a site reads the global tier.

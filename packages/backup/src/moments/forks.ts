@@ -60,6 +60,6 @@ function confirmationOf({ manifest, store }: Placed): string {
   const file = recordName({ cluster, node: "operator", incarnation }, "begun");
   return (
     `. The restore that began incarnation ${incarnation} of ${cluster} has left no record in ` +
-    `${store?.location ?? "the location"}. If it was a real one, create the empty file ${file} there`
+    `${store?.location ?? "the location"}. If it was a real one, create the empty file ${file}`
   );
 }

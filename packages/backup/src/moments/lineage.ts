@@ -50,7 +50,8 @@ export function replaces(later: Manifest, old: Manifest): boolean {
  */
 export function mayBeRehearsal(later: Manifest, old: Manifest, all: readonly Manifest[]): boolean {
   const source = sourceOf(later);
-  const [from, to] = [incarnationOf(old, source), incarnationOf(later, source)];
+  const from = incarnationOf(old, source);
+  const to = incarnationOf(later, source);
   const isRecorded = ({ recordedIncarnation = Infinity }: Manifest) => recordedIncarnation > from;
   if (to <= from || isRecorded(later)) return false;
   const kin = all.filter((it) => it.isWhole && isOnePlatform(it, later));

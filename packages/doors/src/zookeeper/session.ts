@@ -104,6 +104,7 @@ export class ZookeeperSession implements ReadOnlySession {
   #pings = 0;
   #welcome: IWelcome | undefined;
   /** Whether the session has been confirmed to the client. */
+  readonly #hidden: HiddenRecords;
   #isAccepted = false;
   #pingedAtMs = -Infinity;
   #isFlushing = false;
@@ -144,7 +145,9 @@ export class ZookeeperSession implements ReadOnlySession {
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
       context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
-    const more = { hidden: options.hidden, arrivalOf, indexOf, movedStat };
+    this.#hidden = options.hidden;
+    const recordsBelow = (path: string): readonly string[] => this.#hidden.below(path);
+    const more = { recordsBelow, arrivalOf, indexOf, movedStat };
     this.#translator = { paths, system, watches: this.watches, identities, ...more };
   }
 
@@ -372,10 +375,9 @@ export class ZookeeperSession implements ReadOnlySession {
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (given) => {
         if (this.#link.hasLeft) return this.#link.onZonesChanged();
-        const { system, hidden } = this.#translator;
-        const shown = this.#unlessUnanswerable(() => hidden.removeFrom(request, given));
+        const shown = this.#unlessUnanswerable(() => this.#hidden.removeFrom(request, given));
         if (shown === undefined) return;
-        const answer = system.addTo(request, shown);
+        const answer = this.#translator.system.addTo(request, shown);
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);

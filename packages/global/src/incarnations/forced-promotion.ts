@@ -10,7 +10,6 @@ import {
 import { type Clock, type Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { saysSuperseded } from "@meridian/transport";
-import { termOfNewEra } from "@meridian/tree";
 import {
   type Encodable,
   type IForcePromoteRequest,
@@ -19,6 +18,7 @@ import {
   type IRefoundRequest,
   type IRefoundResponse,
   MeridianError,
+  termOfNewEra,
 } from "@meridian/wire";
 import type { IncarnationChange } from "./newer-incarnation.ts";
 

@@ -1,7 +1,7 @@
 import type { Configuration } from "@meridian/consensus";
 import type { PackedRecords, Storage } from "@meridian/storage";
-import { termOfNewEra } from "@meridian/tree";
 import type { SnapshotRecord } from "@meridian/tree";
+import { termOfNewEra } from "@meridian/wire";
 import { withAbilities } from "../membership/abilities-note.ts";
 import { SnapshotEncoder } from "../snapshots/snapshot-encoder.ts";
 

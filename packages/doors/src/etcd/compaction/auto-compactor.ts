@@ -1,6 +1,6 @@
 import { inStep, inTurn, type Log, type UnnumberedOutcome } from "@meridian/serving";
-import { eraOf } from "@meridian/tree";
 import type { AutoCompaction, StoreRecord, ValueOperation, WriteSearch } from "@meridian/tree";
+import { eraOf } from "@meridian/wire";
 import type { EtcdNode } from "../service.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
 import { Revisions } from "../store/revisions.ts";

@@ -1,4 +1,4 @@
-import { eraOf } from "@meridian/tree";
+import { eraOf } from "@meridian/wire";
 
 /** The Raft term and the revision that a member or a mirror reports. A mirror's term is 0. */
 export interface Numbers {

@@ -13,7 +13,6 @@ import {
 import {
   type Applied,
   directoryOf,
-  eraOf,
   type HistoryEntry,
   isWithin,
   type Key,
@@ -29,6 +28,7 @@ import {
   type Value,
   type ValueOperation,
 } from "@meridian/tree";
+import { eraOf } from "@meridian/wire";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import { isHidden } from "../auth/rule-guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";

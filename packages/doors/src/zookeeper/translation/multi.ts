@@ -96,10 +96,10 @@ export function multi(from: JuteReader, translator: Translator): Plan {
 }
 
 /** Adds its hidden records to a delete, except those that earlier parts have `deleted`. */
-function withRecords(part: Part, { hidden }: Translator, deleted: Set<string>): Part {
+function withRecords(part: Part, { recordsBelow }: Translator, deleted: Set<string>): Part {
   const path = typeof part.operation === "number" ? undefined : part.operation.delete?.path;
   if (path === undefined) return part;
-  const records = hidden.below(path).filter((it) => !deleted.has(it));
+  const records = recordsBelow(path).filter((it) => !deleted.has(it));
   for (const gone of [path, ...records]) deleted.add(gone);
   return records.length === 0 ? part : { ...part, records };
 }

@@ -9,7 +9,6 @@ import type { Shape } from "../jute/shape.ts";
 import type { JuteWriter } from "../jute/writer.ts";
 import { errorCode, errorCodeOf } from "../protocol/error-code.ts";
 import type { ClientIdentities } from "../client-identities.ts";
-import type { HiddenRecords } from "../hidden-records.ts";
 import type { RootedPaths } from "../rooted-paths.ts";
 import type { SystemNodes } from "../system-nodes.ts";
 import type { ClientEvent, WatchBook } from "../watch-book.ts";
@@ -55,7 +54,8 @@ export interface Plan {
 export interface Translator {
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
-  readonly hidden: HiddenRecords;
+  /** See `HiddenRecords.below`. */
+  readonly recordsBelow: (path: string) => readonly string[];
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
   /** See `PlatformView.arrivalOf`. */

@@ -94,7 +94,7 @@ export function setData(from: JuteReader, translator: Translator): Plan {
 export function remove(from: JuteReader, translator: Translator): Plan {
   const removal = readDelete(from, translator);
   if (typeof removal === "number") return answered({ error: removal });
-  const records = translator.hidden.below(removal.path ?? "");
+  const records = translator.recordsBelow(removal.path ?? "");
   const operations = records.length > 0 && [...deletionsOf(records), { delete: removal }];
   return {
     requests: [operations ? { multi: { operations } } : { delete: removal }],

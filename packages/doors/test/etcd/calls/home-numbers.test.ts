@@ -1,4 +1,4 @@
-import { termOfNewEra } from "@meridian/tree";
+import { termOfNewEra } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { HomeNumbers } from "../../../src/etcd/forwarding/home-numbers.ts";
 

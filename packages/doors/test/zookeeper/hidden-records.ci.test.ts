@@ -1,24 +1,22 @@
 /** What ZooKeeper's clients see of the records below a migration's target. */
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import * as records from "../../src/zookeeper/protocol/record.ts";
-import { type LiveDoors, openZookeeperDoors } from "../support/live-zookeeper.ts";
+import { type LivePlatform, livePlatform } from "../support/live-platform.ts";
 import { bodyOf, creation, RawClient } from "../support/raw-zookeeper.ts";
 
-let live: LiveDoors;
+let platform: LivePlatform;
 let client: RawClient;
 
-beforeAll(async () => {
-  live = await openZookeeperDoors();
-  client = new RawClient(live.addresses);
+async function start(): Promise<void> {
+  platform = await livePlatform();
+  await platform.setZones();
+  client = new RawClient(await platform.door("us", "/regions/us"));
+  onTestFinished(() => client.close());
   client.timeoutMs = 120_000;
   await client.greet();
-});
-afterAll(() => {
-  client.close();
-  return live.close();
-});
+}
 
 async function call(type: number, body: Buffer) {
   const reply = await client.call(type, body);
@@ -26,8 +24,9 @@ async function call(type: number, body: Buffer) {
   return reply;
 }
 
-/** Creates a queue with one job and both records. */
+/** Starts a door, and creates a queue with one job and both records. */
 async function migrate(path: string, text = '{"format":1,"source":"zookeeper://old/jobs"}') {
+  await start();
   for (const name of ["", "/one", "/%migration", "/%!backends"])
     await call(opcode.create, creation(path + name));
   const set = { path: `${path}/%migration`, data: Buffer.from(text), version: -1 };
@@ -62,13 +61,13 @@ test("the records are neither listed nor counted, and go only with their parent"
   await migrate("/jobs");
   expect(await seen("/jobs")).toEqual([["one"], 1, 1, 1]);
   expect((await call(opcode.delete, removal("/jobs"))).error).toBe(errorCode.notEmpty);
-  expect(live.tree.stat("/regions/us-west/jobs")?.numChildren).toBe(3);
+  expect(platform.tree("us").stat("/regions/us/jobs")?.numChildren).toBe(3);
   for (const path of ["/jobs/one", "/jobs"])
     expect((await call(opcode.delete, removal(path))).error).toBe(0);
-  expect(live.tree.stat("/regions/us-west/jobs")).toBeUndefined();
+  expect(platform.tree("us").stat("/regions/us/jobs")).toBeUndefined();
 });
 
-test("a multi deletes the records with their parent, and answers only for its own parts", async () => {
+test("a multi deletes the records with their parent, and answers for its own parts", async () => {
   await migrate("/batch");
   const { notEmpty, noNode, runtimeInconsistency: skipped } = errorCode;
   expect(await deleteAll("/batch", "/batch/one")).toEqual([notEmpty, skipped]);
