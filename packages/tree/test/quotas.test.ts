@@ -475,10 +475,10 @@ test("a multi of an earlier release is checked part by part, as it was then", ()
 
 test("a refusal names its quota in the hint, and that of an earlier release in the message", () => {
   const tree = new Cluster("global");
-  const [quota, other] = [{ path: "/a", nodesMax: 1 }, { path: "/" }];
-  tree.create("/a", "");
+  const [quota, other] = [{ path: "/global/a", nodesMax: 1 }, { path: "/" }];
+  tree.create("/global/a", "");
   limit(tree, quota);
-  const { result } = tree.create("/a/b", "");
+  const { result } = tree.create("/global/a/b", "");
   const { message = "", hint = "" } = result.kind === "failed" ? result : {};
   for (const refusal of [{ message: "reworded", hint }, { message }])
     expect([isRefusalBy(quota, refusal), isRefusalBy(other, refusal)]).toEqual([true, false]);
