@@ -50,9 +50,8 @@ export class HiddenRecords {
   }
 
   #at<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+    if (!tellsOfChildren(result)) return result;
     const { node, exists, children, access, count } = result;
-    const stat = (node ?? exists ?? access)?.stat;
-    if (children === undefined && !stat?.numChildren && !count?.count) return result;
     const names = children && this.#shown(path, children.names);
     const unlisted = (children?.names.length ?? 0) - (names?.length ?? 0);
     const hidden = Math.max(unlisted, this.below(path).length);
@@ -63,7 +62,7 @@ export class HiddenRecords {
       exists: lowered(exists, hidden),
       children: lowered(children && { ...children, names }, hidden),
       access: lowered(access, hidden),
-      count: count && { ...count, count: count.count - hidden },
+      count: count && { ...count, count: Math.max(0, count.count - hidden) },
     };
   }
 
@@ -84,6 +83,11 @@ export class HiddenRecords {
       throw new Unanswerable(cause.message, { cause });
     }
   }
+}
+
+function tellsOfChildren({ node, exists, children, access, count }: Partial<IResponse>): boolean {
+  const number = count?.count ?? (node ?? exists ?? access)?.stat?.numChildren ?? 0;
+  return number > 0 || children !== undefined;
 }
 
 function lowered<Result extends { readonly stat?: IStat | undefined }>(

@@ -57,7 +57,7 @@ const lockoutOpening = "these access rules would lock out";
 const lockoutHint = "lockout";
 
 /**
- * Whether a `BAD_ARGUMENTS` comes from `refuseLockout`. Servers of 0.6.0 and earlier send no hint,
+ * Whether a `BAD_ARGUMENTS` comes from `refuseLockout`. Servers of 0.5.0 and earlier send no hint,
  * so their message decides.
  */
 export function isLockout({ message, hint = "" }: Pick<Failure, "message" | "hint">): boolean {

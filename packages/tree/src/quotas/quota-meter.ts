@@ -255,7 +255,7 @@ function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
 }
 
 /**
- * Whether a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. Servers of 0.6.0 and
+ * Whether a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. Servers of 0.5.0 and
  * earlier send no hint, so their message decides.
  */
 export function isRefusalBy(
