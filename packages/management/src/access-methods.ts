@@ -10,9 +10,9 @@ import type { ManagementHandlers } from "@meridian/transport";
 import {
   type AccessTable,
   faultOfIdentity,
+  isLockout,
   isSuper,
   isWithin,
-  lockoutByRules,
   validatePath,
   type Verb,
   verbs,
@@ -20,6 +20,7 @@ import {
 import {
   blocked,
   type Encodable,
+  hasCode,
   type IAccessPolicy,
   type IChangeAccessRequest,
   MeridianError,
@@ -104,8 +105,9 @@ function verbOf(text: string): Verb {
 
 /** The tree calls a lockout a bad argument, but the request is well formed. */
 function blockLockout(error: unknown): never {
-  const isLockout = error instanceof MeridianError && error.description.includes(lockoutByRules);
-  throw isLockout ? blocked(error.description) : error;
+  if (!hasCode(error, "BAD_ARGUMENTS")) throw error;
+  const { description: message, hint } = error;
+  throw isLockout({ message, hint }) ? blocked(message) : error;
 }
 
 function checkIdentity(identity: string): void {

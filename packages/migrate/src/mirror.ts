@@ -1,7 +1,13 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { batchesOf, dataBytesMax, differences, parentOf } from "@meridian/tree";
+import {
+  batchesOf,
+  dataBytesMax,
+  differences,
+  migrationRecordPath,
+  parentOf,
+} from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
@@ -12,7 +18,6 @@ import {
   isInternal,
   type MoveRecord,
   recordNameRefusal,
-  recordPath,
   type StoredRecord,
 } from "./record.ts";
 import { digestOf, TargetCopy, type TargetNode } from "./target-copy.ts";
@@ -141,7 +146,7 @@ export class Mirror implements AsyncDisposable {
     if (event.kind === "current") return 0;
     const nodes = new Map<string, Value>();
     const ofSessions: string[] = [];
-    const record = recordPath(this.#options.to);
+    const record = migrationRecordPath(this.#options.to);
     for (const node of event.nodes.filter(({ path }) => path !== record)) {
       this.#noteRest(node);
       if (node.ephemeral === true) ofSessions.push(node.path);
@@ -426,7 +431,7 @@ export class Mirror implements AsyncDisposable {
     };
     const record: MultiOperation = {
       kind: "set",
-      path: recordPath(this.#options.to),
+      path: migrationRecordPath(this.#options.to),
       data: encodeRecord(next),
       version: this.#version,
     };

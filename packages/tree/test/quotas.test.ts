@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type Applied,
+  isRefusalBy,
   isWithin,
   type NodeOperation,
   type Operation,
@@ -470,4 +471,16 @@ test("a multi of an earlier release is checked part by part, as it was then", ()
   tree.create("/global/a/old");
   const operations = [create("/global/a/new"), remove("/global/a/old")];
   expect(codeOf(tree.apply({ kind: "multi", operations }))).toBe("QUOTA_EXCEEDED");
+});
+
+test("a refusal names its quota in the hint, and that of an earlier release in the message", () => {
+  const tree = new Cluster("global");
+  const [quota, other] = [{ path: "/global/a", nodesMax: 1 }, { path: "/" }];
+  tree.create("/global/a", "");
+  limit(tree, quota);
+  const { result } = tree.create("/global/a/b", "");
+  const { message = "", hint = "" } = result.kind === "failed" ? result : {};
+  for (const refusal of [{ message: "reworded", hint }, { message }])
+    expect([isRefusalBy(quota, refusal), isRefusalBy(other, refusal)]).toEqual([true, false]);
+  expect(isRefusalBy(quota, { message, hint: "full" })).toBe(false);
 });

@@ -20,6 +20,7 @@ import type { ClientIdentities } from "./client-identities.ts";
 import { type ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import type { Traffic } from "./traffic.ts";
 import { accepted, expired, type Greeting } from "./handshake.ts";
+import type { HiddenRecords } from "./hidden-records.ts";
 import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
 import type { Received } from "./packet-reader.ts";
@@ -61,6 +62,7 @@ export interface SessionOptions {
   readonly context: DoorContext;
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
+  readonly hidden: HiddenRecords;
   readonly readers: ReadOnlySessions;
   readonly visitor: Visitor;
   readonly identities: ClientIdentities;
@@ -102,6 +104,7 @@ export class ZookeeperSession implements ReadOnlySession {
   #pings = 0;
   #welcome: IWelcome | undefined;
   /** Whether the session has been confirmed to the client. */
+  readonly #hidden: HiddenRecords;
   #isAccepted = false;
   #pingedAtMs = -Infinity;
   #isFlushing = false;
@@ -142,8 +145,10 @@ export class ZookeeperSession implements ReadOnlySession {
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
       context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
-    const numbers = { arrivalOf, indexOf, movedStat };
-    this.#translator = { paths, system, watches: this.watches, identities, ...numbers };
+    this.#hidden = options.hidden;
+    const recordsBelow = (path: string): readonly string[] => this.#hidden.below(path);
+    const more = { recordsBelow, arrivalOf, indexOf, movedStat };
+    this.#translator = { paths, system, watches: this.watches, identities, ...more };
   }
 
   /** The latest zxid that was sent to the client. */
@@ -370,7 +375,9 @@ export class ZookeeperSession implements ReadOnlySession {
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (given) => {
         if (this.#link.hasLeft) return this.#link.onZonesChanged();
-        const answer = this.#translator.system.addTo(request, given);
+        const shown = this.#unlessUnanswerable(() => this.#hidden.removeFrom(request, given));
+        if (shown === undefined) return;
+        const answer = this.#translator.system.addTo(request, shown);
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);

@@ -7,7 +7,7 @@ import {
   type Replica,
   withFork,
 } from "@meridian/replica";
-import { type Clock, type Log, termOfNewEra } from "@meridian/serving";
+import { type Clock, type Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { saysSuperseded } from "@meridian/transport";
 import {
@@ -18,6 +18,7 @@ import {
   type IRefoundRequest,
   type IRefoundResponse,
   MeridianError,
+  termOfNewEra,
 } from "@meridian/wire";
 import type { IncarnationChange } from "./newer-incarnation.ts";
 

@@ -1,5 +1,6 @@
-import { eraOf, inStep, inTurn, type Log, type UnnumberedOutcome } from "@meridian/serving";
+import { inStep, inTurn, type Log, type UnnumberedOutcome } from "@meridian/serving";
 import type { AutoCompaction, StoreRecord, ValueOperation, WriteSearch } from "@meridian/tree";
+import { eraOf } from "@meridian/wire";
 import type { EtcdNode } from "../service.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
 import { Revisions } from "../store/revisions.ts";

@@ -2,7 +2,6 @@ import {
   chosenSessionOf,
   type Clock,
   type ClusterView,
-  eraOf,
   identifierOf,
   type Lease,
   leaseOf,
@@ -29,6 +28,7 @@ import {
   type Value,
   type ValueOperation,
 } from "@meridian/tree";
+import { eraOf } from "@meridian/wire";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import { isHidden } from "../auth/rule-guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
