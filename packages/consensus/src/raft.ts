@@ -11,7 +11,7 @@ import {
   repeatQuestion,
   takeTurn,
 } from "./election/election.ts";
-import type { Configuration, NodeId } from "./log/entry.ts";
+import type { Configuration, Entry, NodeId } from "./log/entry.ts";
 import {
   answerStale,
   learnConfigurations,
@@ -165,6 +165,12 @@ export class Raft {
    */
   proposeConfiguration(configuration: Configuration): Proposal {
     return proposeConfiguration(this.#core, configuration);
+  }
+
+  /** The entries from an index that has not been compacted to the end of the log. */
+  entriesFrom(index: number): readonly Entry[] {
+    const { log } = this.#core;
+    return index > log.lastIndex ? [] : log.entries(index, log.lastIndex + 1, Infinity);
   }
 
   /**

@@ -1,5 +1,6 @@
 import {
   type Configuration,
+  type Entry,
   membersOf,
   type Message,
   type NodeId,
@@ -405,6 +406,11 @@ export class Replica {
     if (this.isLeader) return done(this.contact.liveness.silenceMs(session, askedAtMs));
     this.contact.questions.add({ session, askedAtMs, deadlineAtMs, done });
     this.#turns.wake();
+  }
+
+  /** On a settled leader: the entries that the tree has yet to apply. */
+  unapplied(): readonly Entry[] {
+    return this.#raft.entriesFrom(this.tree.appliedIndex + 1);
   }
 
   /** Campaigns now. `byHand`, set for an operator's request, overrides a leadership hold. */

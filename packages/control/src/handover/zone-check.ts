@@ -92,7 +92,11 @@ export class ZoneCheck {
     const drained = ranges.filter((it) => holdersOf(it, regions).leaving.some(isStaying));
     // A move has closed its zone already.
     const isLeased = (it: ChangedRange): boolean => !it.isMove && endsLocalReads(it, regions);
-    const judged = ranges.filter((it) => it.condition ?? (drained.includes(it) || isLeased(it)));
+    // A group takes no member while a range is closed.
+    const isBound = (it: ChangedRange): boolean => !it.isMove && groupsBound(it, sites).length > 0;
+    const judged = ranges.filter(
+      (it) => it.condition ?? (drained.includes(it) || isLeased(it) || isBound(it)),
+    );
     const needed = new Set([
       ...judged.flatMap(({ writers }) => writers),
       ...judged.flatMap((it) => provisionalWriters(it, regions).filter(isStaying)),

@@ -27,7 +27,7 @@ import { currentTopology } from "./current-topology.ts";
 import { withAbilities } from "./abilities-note.ts";
 import { type MembershipChange, type Plan, planChange } from "./membership-plan.ts";
 import { changeOf } from "./membership-request.ts";
-import { checkStrictResidency } from "./strict-residency.ts";
+import { checkStrictResidency, mayGetResidency } from "./strict-residency.ts";
 import type { Replica } from "../replica.ts";
 
 /** The dependencies of `RaftMembership`. */
@@ -232,6 +232,9 @@ export class RaftMembership implements MembershipHandlers {
         hint === "unknown-group" || hint === "unknown-member" ? "BAD_ARGUMENTS" : undefined;
       throw new MeridianError(code ?? "CHANGE_REFUSED", message, { hint });
     }
+    const present = membersOf(configuration);
+    if (membersOf(plan.to).some((it) => !present.includes(it)) && mayGetResidency(this.#replica))
+      throw unready("zones are being changed");
     const proposal = this.#replica.proposeConfiguration(plan.to);
     if (proposal.accepted) return proposal.index;
     throw this.#refused(proposal.reason, status, plan.to);

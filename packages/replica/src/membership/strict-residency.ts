@@ -1,5 +1,8 @@
-import type { Tree } from "@meridian/tree";
+import type { Entry } from "@meridian/consensus";
+import { decodeCommand } from "@meridian/serving";
+import { type Tree, writesZones } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import type { Replica } from "../replica.ts";
 import type { NewMember } from "./membership-plan.ts";
 
 /**
@@ -17,4 +20,20 @@ export function checkStrictResidency(tree: Tree, members: readonly NewMember[]):
     const message = `${found}: add the region to the zone's residency first`;
     throw new MeridianError("CHANGE_REFUSED", message, { hint: "residency" });
   }
+}
+
+/**
+ * Whether a group's zones may be about to get another residency. A handover closes such a zone, and
+ * then asks for the members. So a member that joins before that table is in the log is seen.
+ */
+export function mayGetResidency(replica: Pick<Replica, "tree" | "unapplied">): boolean {
+  const { isGroup, zones } = replica.tree.holding;
+  if (!isGroup) return false;
+  return zones.placements.closed.length > 0 || replica.unapplied().some(mayHaveTable);
+}
+
+function mayHaveTable({ kind, data }: Entry): boolean {
+  if (kind !== "command") return false;
+  const { operation } = decodeCommand(data);
+  return operation.kind === "seed-remote" || writesZones(operation);
 }

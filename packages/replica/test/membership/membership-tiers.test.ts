@@ -1,6 +1,11 @@
 /** Tests adding and removing members, including witnesses, in a group that spans several sites. */
 import { zonesPath } from "@meridian/tree";
-import { type Encodable, type IChangeMembersRequest, MeridianError } from "@meridian/wire";
+import {
+  ChangeMembersRequest,
+  type Encodable,
+  type IChangeMembersRequest,
+  MeridianError,
+} from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import { codeOf, globalPlan, type Group, Scene, SessionClient } from "../harness/index.ts";
 
@@ -224,4 +229,34 @@ test("the residency of a strict zone covers witnesses, whichever comes first", a
   await change(other, { add: [far] });
   const refused = await restrict(other, [...voters, "us-west"]);
   expect(refused).toContain("stores the log of strict zones in apac");
+});
+
+test("a member is refused while a residency that excludes it is on its way", async () => {
+  const stage = await started(11);
+  const { scene, group, client } = stage;
+  const leader = await group.led();
+  const known = Buffer.from(leader.tree.get(zonesPath)?.data ?? []).toString();
+  const residency = ["us-east", "eu-central", "us-west"];
+  const zone = { prefix: "/kept", consistency: "strict", residency };
+  const { lastIndex } = leader.replica;
+  const write = client.set(zonesPath, JSON.stringify([...JSON.parse(known), zone]));
+  await scene.until("a table is in the log", () => leader.replica.lastIndex > lastIndex);
+  const far = { node: "w2", address: "w2:1", region: "apac", role: "witness", group: "witness" };
+  const request = ChangeMembersRequest.decode(ChangeMembersRequest.encode({ add: [far] }));
+  const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+  const codes = new Set<string>();
+  while (write.response === undefined) {
+    const added = leader.services().admin.membership!.changeMembers(request, caller);
+    codes.add(
+      await scene.clock.settled(
+        added.then(
+          () => "added",
+          ({ code }) => code,
+        ),
+      ),
+    );
+    await scene.run(5);
+  }
+  codes.delete("CHANGE_REFUSED");
+  expect([codeOf(write), ...codes]).toEqual(["", "CHANGE_EARLY"]);
 });
