@@ -56,7 +56,7 @@ async function started(way: "the SDK" | "plain gRPC", zone: object) {
   const callers = [];
   for (const region of worldRegions)
     callers.push(way === "the SDK" ? await done(sdkIn(world, region)) : plainIn(world, region));
-  return { admin, done, cut, scene, callers: callers as [Caller, Caller, Caller] };
+  return { world, admin, done, cut, scene, callers: callers as [Caller, Caller, Caller] };
 }
 
 async function sdkIn(world: World, region: string): Promise<Caller> {
@@ -113,6 +113,30 @@ function plainIn({ tiers }: World, region: string): Caller {
     },
   };
 }
+
+test.each(["watch", "change stream"])(
+  "the resume token of a %s names its zone table",
+  async (kind) => {
+    const zone = { consistency: "regional", home: east };
+    const { world, admin, done, cut, scene, callers } = await started("the SDK", zone);
+    const [, writer, reader] = callers;
+    await cut(third);
+    await done(admin.zones.put("/z/new", { ...zone, home: second }));
+    await scene.run(2_000);
+    const { client } = await done(world.connect("follower", second, 120_000));
+    const stream = kind === "watch" ? client.watch("/z/new") : client.changes({ prefix: "/z/new" });
+    await done(stream.ready);
+    await writer.set("/z/new", "new");
+    const tokenOfWrite = async (): Promise<string> => {
+      for await (const event of stream) {
+        const changes = "changes" in event ? event.changes : [event];
+        if (changes.some(({ text }) => text === "new")) return event.token;
+      }
+      return "";
+    };
+    expect(await reader.get("/z/new", "regional", await done(tokenOfWrite()))).toBe("STALE");
+  },
+);
 
 describe.each(["the SDK", "plain gRPC"] as const)("through %s", (way) => {
   const homeIn = (home: string) => ({ consistency: "regional", home }) as const;

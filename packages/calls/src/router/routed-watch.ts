@@ -38,7 +38,7 @@ export function routedWatch(
       return consistency === Consistency.STRICT ? "at the owner" : "here";
     };
     return followingMoves(
-      withTokens(mayChange ? whileRouted(out, route, view) : out, reached, repeats),
+      withTokens(mayChange ? whileRouted(out, route, view) : out, reached, repeats, view),
       (stream) => {
         const watch = { ...given, from: reached.list() };
         repeats.resume(watch.from);
@@ -196,7 +196,12 @@ function whileLed(stream: WatchStream, { node }: NodeView): WatchStream {
 }
 
 /** Adds to each message the token from which the watch resumes after it, and marks repeats. */
-function withTokens(stream: WatchStream, reached: PositionMap, repeats: Repeats): WatchStream {
+function withTokens(
+  stream: WatchStream,
+  reached: PositionMap,
+  repeats: Repeats,
+  view: NodeView,
+): WatchStream {
   return {
     get bufferedBytes() {
       return stream.bufferedBytes;
@@ -212,7 +217,7 @@ function withTokens(stream: WatchStream, reached: PositionMap, repeats: Repeats)
         ? { ...report, events: events.map((event) => ({ ...event, maybeSeen: true })) }
         : report;
       const after = reached.list();
-      const token = encodeWatchToken(after, repeats.beyond(after));
+      const token = encodeWatchToken(after, repeats.beyond(after), view.node.tree.zones().version);
       stream.send({ events: marked, token, stalenessMs });
     },
     close: (error) => stream.close(error),

@@ -1,6 +1,6 @@
 import type { ZonePolicy } from "@meridian/zones";
 import { type Position, PositionMap } from "./position.ts";
-import { decodeMarks, encodeToken, markSign } from "./token.ts";
+import { decodeMarks, encodeToken, markSign, zonesMark } from "./token.ts";
 
 /** The provisional writes that a region has taken for one home, up to an index of its log. */
 export interface PendingWrites {
@@ -9,7 +9,6 @@ export interface PendingWrites {
   readonly index: number;
 }
 
-const zonesMark = `${markSign}zones`;
 const pendingPrefix = `${markSign}pending/`;
 
 /**

@@ -10,6 +10,8 @@ const clustersMax = 1_024;
 
 /** Begins the name of an entry that is a mark, and no cluster's position. It sorts after those. */
 export const markSign = "~";
+/** The mark whose index is a version of the zone table. */
+export const zonesMark: string = `${markSign}zones`;
 /** The mark of a shortened token. Its index is the number of positions that were kept. */
 const partialMark = `${markSign}partial`;
 
@@ -23,10 +25,15 @@ export function encodeToken(positions: readonly Position[]): string {
 
 /**
  * Encodes a change stream's positions, starting with the followed cluster's. The result is also a
- * valid causal token.
+ * valid causal token, under that version of the zone table.
  */
-export function encodeStreamToken(positions: readonly Position[]): string {
-  return encode(STREAM, positions);
+export function encodeStreamToken(positions: readonly Position[], zonesVersion = 0): string {
+  return encode(STREAM, marked(positions, zonesVersion));
+}
+
+function marked(positions: readonly Position[], zonesVersion: number): readonly Position[] {
+  if (positions.length === 0 || zonesVersion === 0) return positions;
+  return [...positions, { cluster: zonesMark, incarnation: 1, index: zonesVersion }];
 }
 
 /**
@@ -68,14 +75,18 @@ export type Overhang = ReadonlyMap<string, number>;
  * second positions in incarnation 0, and decoders keep only a cluster's latest. That of "" comes
  * first, under the name of any cluster.
  */
-export function encodeWatchToken(positions: readonly Position[], overhang?: Overhang): string {
-  if (overhang === undefined) return encodeToken(positions);
+export function encodeWatchToken(
+  positions: readonly Position[],
+  overhang?: Overhang,
+  zonesVersion = 0,
+): string {
+  if (overhang === undefined) return encodeToken(marked(positions, zonesVersion));
   const names = positions.flatMap(({ cluster, incarnation }) => (incarnation > 0 ? cluster : []));
   const entry = (cluster: string, index?: number): Position[] =>
     index === undefined ? [] : [{ cluster, incarnation: 0, index }];
   return encodeToken([
     ...names.slice(0, 1).flatMap((name) => entry(name, overhang.get(""))),
-    ...positions,
+    ...marked(positions, zonesVersion),
     ...names.flatMap((name) => entry(name, overhang.get(name))),
   ]);
 }

@@ -70,8 +70,14 @@ class StreamEvent {
    */
   readonly changes: readonly NodeChange[];
   readonly #resumeFrom: readonly Position[];
+  readonly #zonesVersion: number | undefined;
 
-  constructor(resumeFrom: readonly Position[], changes: readonly NodeChange[] = none) {
+  constructor(
+    resumeFrom: readonly Position[],
+    changes: readonly NodeChange[] = none,
+    zonesVersion?: number,
+  ) {
+    this.#zonesVersion = zonesVersion;
     this.changes = changes;
     this.#resumeFrom = resumeFrom;
   }
@@ -82,7 +88,7 @@ class StreamEvent {
    * is also a causal token: a read that passes it as `after` reflects at least this event.
    */
   get token(): string {
-    return encodeStreamToken(this.#resumeFrom);
+    return encodeStreamToken(this.#resumeFrom, this.#zonesVersion);
   }
 
   /** The positions in the resume token, starting with the followed cluster's. */
@@ -130,8 +136,8 @@ export class SnapshotEndEvent extends StreamEvent {
   /** Position of the snapshot in the history of the followed cluster. */
   readonly position: Position;
 
-  constructor(position: Position) {
-    super([position]);
+  constructor(position: Position, zonesVersion?: number) {
+    super([position], none, zonesVersion);
     this.position = position;
   }
 }
@@ -155,8 +161,9 @@ export class TransactionEvent extends StreamEvent {
     timeMs: number,
     changes: readonly NodeChange[],
     resumeFrom: readonly Position[],
+    zonesVersion?: number,
   ) {
-    super(resumeFrom, changes);
+    super(resumeFrom, changes, zonesVersion);
     this.position = position;
     this.timeMs = timeMs;
   }
@@ -203,8 +210,9 @@ export class BookmarkEvent extends StreamEvent {
     resumeFrom: readonly Position[],
     timeMs?: number,
     indexes: ReadonlyMap<string, number> = new Map(),
+    zonesVersion?: number,
   ) {
-    super(resumeFrom);
+    super(resumeFrom, none, zonesVersion);
     this.position = position;
     this.ages = ages;
     this.timeMs = timeMs;

@@ -99,6 +99,10 @@ export interface ChangesContext {
   readonly origins: readonly string[];
   candidates(cluster: string): readonly Place[];
   refreshTopology(): void;
+  /** The newest version of the zone table that a node has announced. */
+  zonesVersion(): number;
+  /** Takes the version that the followed member announces. */
+  onZones(version: number): void;
   /** The client's open streams. Each stream adds and removes itself. */
   readonly open: Set<{ close(): void }>;
 }
@@ -187,7 +191,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
    * A consumer that must not lose events should save the event's token only after processing it.
    */
   get token(): string {
-    return encodeStreamToken(this.#taken);
+    return encodeStreamToken(this.#taken, this.#context.zonesVersion());
   }
 
   /**
@@ -262,6 +266,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
         onSeed: (seed, costBytes) => this.#onSeed(seed, costBytes),
         onTransactions: (list, costBytes) => this.#onTransactions(list, costBytes),
         onBookmark: (bookmark) => this.#onBookmark(bookmark),
+        onZones: (version) => this.#context.onZones(version),
         onInventory: this.#options.onInventory,
         onSilence: this.#options.onSilence,
         onRefused: (error) => this.#end(error),
@@ -316,20 +321,24 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
       const { cluster } = this;
       this.#snapshot = undefined;
       this.#progress.add({ cluster, incarnation, index });
-      this.#put(new SnapshotEndEvent({ cluster, incarnation, index }), 0);
+      this.#put(
+        new SnapshotEndEvent({ cluster, incarnation, index }, this.#context.zonesVersion()),
+        0,
+      );
     }
     if (there.length === 0) this.#follower.credit(costBytes);
   }
 
   #onTransactions(transactions: readonly ITransaction[], costBytes: number): void {
     const events: TransactionEvent[] = [];
+    const version = this.#context.zonesVersion();
     for (const { origin, incarnation, index, timeMs, changes } of transactions) {
       const position = { cluster: origin, incarnation, index };
       if (this.#progress.covers(position)) continue;
       if (index > 0) this.#progress.add(position);
       if (changes.length === 0 && index > 0) continue;
       const list = changes.map((change) => new NodeChange(change));
-      events.push(new TransactionEvent(position, timeMs, list, this.#progress.list));
+      events.push(new TransactionEvent(position, timeMs, list, this.#progress.list, version));
     }
     for (const [place, event] of events.entries()) {
       this.#put(event, place === events.length - 1 ? costBytes : 0);
@@ -353,7 +362,11 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     );
     const indexes = new Map(ages.map(({ origin, index }) => [origin, index]));
     const { list } = this.#progress;
-    this.#put(new BookmarkEvent(position, byCluster, list, timeMs || undefined, indexes), 0);
+    const version = this.#context.zonesVersion();
+    this.#put(
+      new BookmarkEvent(position, byCluster, list, timeMs || undefined, indexes, version),
+      0,
+    );
   }
 
   #put(event: ChangesEvent, costBytes: number): void {

@@ -46,6 +46,8 @@ interface FollowerEvents {
    * the bookmark was requested.
    */
   onBookmark(bookmark: IBookmark, askedAtMs: number): void;
+  /** Receives the version of the member's zone table, ahead of the changes made under it. */
+  readonly onZones?: (version: number) => void;
   /** Receives the member's inventory, which is requested only if this callback is set. */
   readonly onInventory?: ((inventory: IInventory) => void) | undefined;
   /** See `ChangesOptions.onSilence`. */
@@ -215,6 +217,7 @@ export class Follower {
       this.omitted = inventory.withheld.map(({ path }) => path);
       events.onInventory?.(inventory);
     }
+    if (frame.zonesVersion > 0) events.onZones?.(frame.zonesVersion);
     this.#heldBytes += costBytes;
     if (seed !== undefined) events.onSeed(seed, costBytes);
     else if (transactions.length > 0) events.onTransactions(transactions, costBytes);

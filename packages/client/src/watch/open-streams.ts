@@ -41,6 +41,9 @@ export class Streams {
       get directory() {
         return topology.directory;
       },
+      get zonesVersion() {
+        return topology.newestZonesVersion;
+      },
       learnZones: () => topology.reach(0),
       steps: (kind, isRunning) => {
         const { directory } = topology;
@@ -110,6 +113,8 @@ export class Streams {
       cluster: cluster ?? this.#clusterOf(prefixes),
       origins: this.#originsBelow(prefixes.length === 0 ? ["/"] : prefixes),
       candidates: (name) => topology.directory.ways({ kind: "cluster", cluster: name }),
+      zonesVersion: () => topology.newestZonesVersion,
+      onZones: (version) => void topology.reach(version),
       refreshTopology: () => void topology.refresh(),
     };
     return new Changes(context, prefixes, options);

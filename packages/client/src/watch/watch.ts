@@ -99,8 +99,14 @@ export class WatchEvent {
   readonly maybeSeen: boolean;
   readonly #resumeFrom: readonly Position[];
   readonly #overhang: Overhang | undefined;
+  readonly #zonesVersion: number | undefined;
 
-  constructor(event: IWatchEvent, resumeFrom: readonly Position[], overhang?: Overhang) {
+  constructor(
+    event: IWatchEvent,
+    resumeFrom: readonly Position[],
+    overhang?: Overhang,
+    zonesVersion?: number,
+  ) {
     this.kind = kindName(event.kind);
     this.path = event.path;
     const hasData = this.kind === "created" || this.kind === "changed";
@@ -109,6 +115,7 @@ export class WatchEvent {
     this.position = event.position;
     this.#resumeFrom = resumeFrom;
     this.#overhang = overhang;
+    this.#zonesVersion = zonesVersion;
     this.maybeSeen = event.maybeSeen;
   }
 
@@ -117,7 +124,7 @@ export class WatchEvent {
    * the transaction follow, that watch reports the whole transaction with `maybeSeen`.
    */
   get token(): string {
-    return encodeWatchToken(this.#resumeFrom, this.#overhang);
+    return encodeWatchToken(this.#resumeFrom, this.#overhang, this.#zonesVersion);
   }
 
   /**
@@ -146,6 +153,8 @@ export interface WatchContext {
   readonly origins: readonly string[];
   /** The present directory. It is replaced when the zones or regions change. */
   readonly directory: Directory;
+  /** The newest version of the zone table that a node has announced. */
+  readonly zonesVersion?: number;
   /** Waits for the zone tables that nodes have announced. Resolves also if none responds. */
   learnZones(): Promise<void>;
   /**
@@ -202,7 +211,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   /** The last event that the caller has read, while later ones are unread. */
   #read: WatchEvent | undefined;
   /** The positions and the overhang before the unread events, while `#read` is undefined. */
-  #beforeUnread: Parameters<typeof encodeWatchToken> = [[]];
+  #beforeUnread: [readonly Position[], Overhang | undefined] = [[], undefined];
   readonly #repeats: Repeats;
   readonly #onOmitted: WatchOptions["onOmitted"];
   #omitted: Set<string> | undefined;
@@ -279,9 +288,11 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
    * Resume token after the last event that was read. A new watch started from it misses nothing.
    */
   get token(): string {
-    if (this.#unread > 0) return this.#read?.token ?? encodeWatchToken(...this.#beforeUnread);
+    const { zonesVersion } = this.#context;
+    if (this.#unread > 0)
+      return this.#read?.token ?? encodeWatchToken(...this.#beforeUnread, zonesVersion);
     const reached = this.#reached.list();
-    return encodeWatchToken(reached, this.#repeats.beyond(reached));
+    return encodeWatchToken(reached, this.#repeats.beyond(reached), zonesVersion);
   }
 
   /**
@@ -460,11 +471,13 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const maybeSeen = this.#repeats.report(events[0]?.position);
     const within = events.length > 1 ? this.#repeats.beyond(before) : undefined;
     const after = this.#reached.list();
+    const { zonesVersion: version } = this.#context;
     for (const [place, given] of events.entries()) {
       const event = maybeSeen ? { ...given, maybeSeen } : given;
       this.#unread += 1;
-      if (place < events.length - 1) this.#queue.put(new WatchEvent(event, before, within));
-      else this.#queue.put(new WatchEvent(event, after, this.#repeats.beyond(after)));
+      if (place < events.length - 1)
+        this.#queue.put(new WatchEvent(event, before, within, version));
+      else this.#queue.put(new WatchEvent(event, after, this.#repeats.beyond(after), version));
     }
   }
 

@@ -90,6 +90,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #held: HeldStream<Encodable<IChangeFrame>> | undefined;
   /** The marks that the consumer was last sent. */
   #settledTold = "[]";
+  /** The version of the zone table that the consumer was last sent. */
+  #zonesTold = 0;
   readonly #caller: Partial<Caller>;
   #account: CallerAccount | undefined;
   /** Undefined for the platform's own nodes, and before the request. */
@@ -332,11 +334,20 @@ export class Consumer implements FrameHandler<IFollowFrame> {
         ...content,
         costBytes,
         traces,
+        zonesVersion: this.#newZonesVersion(),
         bookmark: this.#bookmarks.at(this.#cursor, true),
       });
       return true;
     }
     return false;
+  }
+
+  /** The version of the zone table for a client's resume tokens; 0 if the client has it. */
+  #newZonesVersion(): number {
+    const version = this.#inventory ? this.#member.tree.zones().version : 0;
+    if (version === this.#zonesTold) return 0;
+    this.#zonesTold = version;
+    return version;
   }
 
   /** Bytes that may still be sent to the consumer. */
@@ -526,7 +537,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     else {
       this.#credit -= next.costBytes;
       this.#account?.received(next.costBytes);
-      this.#stream.send(next);
+      this.#stream.send({ ...next, zonesVersion: this.#newZonesVersion() });
       return true;
     }
     return false;

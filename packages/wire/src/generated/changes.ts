@@ -472,6 +472,11 @@ export interface IChangeFrame {
   readonly numbering: INumbering | undefined;
   /** For clusters and edges, how far each zone with local strict reads is settled. */
   readonly settled: readonly ISettleMark[];
+  /**
+   * For a client, with `seed` or `transactions`: the new version of the producer's zone table, or 0
+   * if the table has not changed.
+   */
+  readonly zonesVersion: number;
 }
 /** Codec of ChangeFrame. */
 export const ChangeFrame: Codec<IChangeFrame> = codec(
@@ -535,6 +540,9 @@ export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
       writeSettleMark(item, w);
       w.end(start);
     }
+  if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
+    w.uint32(96, m.zonesVersion);
+  }
 }
 
 export function readChangeFrame(r: Reader): IChangeFrame {
@@ -549,6 +557,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
   let rangeValue: IRangePart | undefined;
   let numberingValue: INumbering | undefined;
   const settledValue: ISettleMark[] = [];
+  let zonesVersionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -585,6 +594,9 @@ export function readChangeFrame(r: Reader): IChangeFrame {
       case 90:
         settledValue.push(readNested(r, readSettleMark));
         break;
+      case 96:
+        zonesVersionValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -601,6 +613,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
     range: rangeValue,
     numbering: numberingValue,
     settled: settledValue,
+    zonesVersion: zonesVersionValue,
   };
 }
 

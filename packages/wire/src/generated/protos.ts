@@ -2511,6 +2511,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 range: { type: "RangePart", id: 9 },
                 numbering: { type: "Numbering", id: 10 },
                 settled: { rule: "repeated", type: "SettleMark", id: 11 },
+                zonesVersion: { type: "uint32", id: 12, protoName: "zones_version" },
               },
             },
             Inventory: {
