@@ -98,7 +98,7 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
   await print(fittingTable(clusterColumns, rows, width));
   if (backends.length > 0) await print(`\n${backendTable(backends, width)}`);
   if (choice.nodes === true || nodes.length <= listedMax) {
-    await print(`\n${fittingTable(nodeColumns, nodes, width)}`);
+    await print(`\n${fittingTable(nodeColumnsOf(fleet), nodes, width)}`);
   } else {
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
@@ -111,6 +111,13 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
   if (health.failover !== undefined && backups !== undefined) await print("\n");
   await printFailovers(health, width);
   return exitCode;
+}
+
+/** A platform of one cluster has no mirrors, and so needs no column for them. */
+function nodeColumnsOf({ clusters, nodes }: FleetStatus): readonly Column<NodeView>[] {
+  const isAlone =
+    Object.keys(clusters).length === 1 && nodes.every((it) => !it.status?.mirrors.length);
+  return isAlone ? nodeColumns.filter(({ head }) => head !== "MIRRORS") : nodeColumns;
 }
 
 async function printFailovers(health: FleetHealth, width: number | undefined): Promise<void> {
