@@ -1,7 +1,8 @@
 import { Option, type Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import type { InitChoice, RenderChoice } from "../deployment/fleet-commands.ts";
+import type { RenderChoice } from "../deployment/fleet-commands.ts";
+import type { InitChoice } from "../deployment/init.ts";
 import type { UpgradeChoice } from "../deployment/upgrade.ts";
 import {
   collect,
@@ -25,6 +26,8 @@ export function addDeploymentCommands(program: Command): void {
       "after",
       `
 Examples:
+  $ meridian fleet init --trial
+  $ meridian fleet init --hosts 10.0.0.1,10.0.0.2,10.0.0.3
   $ meridian fleet init --layout small --region eu-west,us-east,us-west
   $ meridian fleet init --region eu-west --region us-east --region us-west
   $ meridian fleet check fleet.yaml
@@ -34,22 +37,7 @@ Examples:
   $ meridian fleet upgrade fleet.yaml --dry-run
   $ meridian fleet diff fleet.yaml --endpoints eu-west-1.example.net:7400`,
     );
-  fleet
-    .command("init [file]")
-    .description("write a starter fleet file (default: fleet.yaml)")
-    .option("--platform <name>", "name of the platform", "meridian")
-    .option("--region <region>", "region to include (repeatable)", collect)
-    .addOption(
-      new Option(
-        "--layout <layout>",
-        "small: one voter with doors in each of three regions; regional: a cluster in each region",
-      )
-        .choices(["small", "regional"])
-        .default("regional"),
-    )
-    .action(async (file: string | undefined, options: InitChoice) => {
-      process.exitCode = (await load()).init(file ?? "fleet.yaml", options);
-    });
+  addInit(fleet);
   outputOption(
     fleet
       .command("check [file]")
@@ -86,6 +74,34 @@ Examples:
   addReady(fleet);
   addUpgrade(fleet);
   addFinalize(fleet);
+}
+
+function addInit(fleet: Command): void {
+  fleet
+    .command("init [file]")
+    .description("write a starter fleet file (default: fleet.yaml)")
+    .option("--platform <name>", "name of the platform", "meridian")
+    .option("--region <region>", "region to include (repeatable)", collect)
+    .addOption(
+      new Option(
+        "--layout <layout>",
+        "small: one voter with doors in each of three regions; regional: a cluster in each region",
+      )
+        .choices(["small", "regional"])
+        .default("regional"),
+    )
+    .option("--hosts <hosts>", "DNS name or IP address of each node, separated by commas")
+    .addOption(
+      new Option(
+        "--trial",
+        "put the nodes on this machine, at 127.0.0.1, 127.0.0.2 and so on, " +
+          "with their data beside the file",
+      ).conflicts("hosts"),
+    )
+    .action(async (file: string | undefined, options: InitChoice) => {
+      const { init } = await import("../deployment/init.ts");
+      process.exitCode = init(file ?? "fleet.yaml", options);
+    });
 }
 
 function addReady(fleet: Command): void {

@@ -2,7 +2,6 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 
 import {
-  fleetTemplate,
   pendingStep,
   rendered,
   renderedMark,
@@ -12,48 +11,14 @@ import {
   statusAs,
   weaknesses,
 } from "@meridian/fleet/deployment";
-import {
-  type Fleet,
-  impossibleStores,
-  parseFleet,
-  readFleet,
-  warningsOf,
-} from "@meridian/fleet/file";
-import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
+import { type Fleet, impossibleStores, readFleet, warningsOf } from "@meridian/fleet/file";
+import { ConfigError, counted, makeDirectory } from "@meridian/input";
 import { version } from "@meridian/server/version";
 
 import type { Output } from "../command/options.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-
-/** Options for `fleet init`. */
-export interface InitChoice {
-  readonly platform: string;
-  readonly region?: readonly string[];
-  readonly layout: Parameters<typeof fleetTemplate>[2];
-}
-
-/** `meridian fleet init`: writes a starter fleet file. */
-export function init(file: string, choice: InitChoice): ExitCode {
-  const { platform, region = ["eu-west"], layout } = choice;
-  const regions = region.flatMap(listOf);
-  if (layout === "small" && (regions.length !== 3 || new Set(regions).size !== 3)) {
-    throw usageError("the small layout has three regions: name each with --region");
-  }
-  if (existsSync(file)) throw usageError(`${file} already exists`);
-  const text = fleetTemplate(platform, regions, layout);
-  try {
-    parseFleet(file, text);
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    const problems = error.problems.map(({ path, message }) => `${path}: ${message}`);
-    throw usageError(`${problems.join("\n")}\n${file} was not written`);
-  }
-  writeFileSync(file, text);
-  note(`${file} written; fill in your addresses, then run \`meridian fleet check ${file}\``);
-  return exitCodes.ok;
-}
 
 /**
  * `meridian fleet check`: lists failures the fleet cannot survive. Exits with code 2 if the file is

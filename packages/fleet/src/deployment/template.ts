@@ -1,33 +1,54 @@
 import { usualStorePorts } from "@meridian/server/topology";
+import { formatAddress } from "@meridian/transport/address";
 
 /** `small`: one voter with doors in each of three regions. `regional`: a cluster in each region. */
 export type Layout = "small" | "regional";
 
-/** Returns the file that `meridian fleet init` writes. Only its addresses need editing. */
+/** Where the nodes of a new fleet file run. */
+export interface Placement {
+  /** The DNS name or IP address of each node, by the node's name. */
+  readonly hosts: ReadonlyMap<string, string>;
+  /** Whether the nodes share one machine, and keep their data and certificates beside the file. */
+  readonly isTrial: boolean;
+}
+
+/** Returns the file that `meridian fleet init` writes. Without a placement, it needs addresses. */
 export function fleetTemplate(
   platform: string,
   regions: readonly string[],
   layout: Layout = "regional",
+  placement?: Placement,
 ): string {
   const node = `${regions[0]}${layout === "small" ? "-global" : ""}-1`;
+  const isTrial = placement?.isTrial === true;
   return [
     "# A complete platform. `meridian fleet check` validates it; `meridian fleet render` generates",
     "# configurations, systemd units, a Compose file and Kubernetes manifests from it.",
     `platform: ${platform}`,
     "# The advertised address; may use {node}, {set} (the name without its number) and {region}.",
+    ...(placement === undefined ? [] : ["# The entries of `nodes`, below, override it."]),
     'address: "{node}.example.net:7400"',
-    "data: /var/lib/meridian/{node}",
+    `data: ${isTrial ? "data" : "/var/lib/meridian"}/{node}`,
     "# NODE.pem, NODE.key and ca.pem, from `meridian certs issue --fleet`; off: plain text.",
-    "certificates: /etc/meridian/certificates",
-    'metrics: "0.0.0.0:9400"',
+    `certificates: ${isTrial ? "" : "/etc/meridian/"}certificates`,
+    ...(isTrial ? [] : ['metrics: "0.0.0.0:9400"']),
     ...(layout === "small" ? smallLines(regions) : regionalLines(regions)),
     "# A continuous backup, to a directory or a bucket; the key is from `meridian backup key`:",
     '# backup: { to: "/mnt/backups/{region}", key: /etc/meridian/backup/backup.key, keep: 7d }',
     "# Overrides for individual nodes:",
-    "# nodes:",
-    `#   ${node}: { address: "10.0.0.1:7400" }`,
+    ...(placement === undefined
+      ? ["# nodes:", `#   ${node}: { address: "10.0.0.1:7400" }`]
+      : nodeLines(placement)),
     "",
   ].join("\n");
+}
+
+function nodeLines({ hosts, isTrial }: Placement): readonly string[] {
+  const lines = [...hosts].map(([node, host]) => {
+    const at = (port: number): string => JSON.stringify(formatAddress(host, port));
+    return `  ${node}: { address: ${at(7_400)}${isTrial ? `, metrics: ${at(9_400)}` : ""} }`;
+  });
+  return ["nodes:", ...lines];
 }
 
 function smallLines([first, second, third]: readonly string[]): readonly string[] {
@@ -48,7 +69,8 @@ function smallLines([first, second, third]: readonly string[]): readonly string[
 function regionalLines(regions: readonly string[]): readonly string[] {
   const [first = "eu-west", second = first, ...others] = regions;
   const third = others[0] ?? second;
-  const plans = regions.map((region) => `  ${region}: { voters: 3, observers: 0, edges: 0 }`);
+  const readers = regions.length === 1 ? "" : ", observers: 0, edges: 0";
+  const plans = regions.map((region) => `  ${region}: { voters: 3${readers} }`);
   const global =
     regions.length === 1
       ? ["# A single region is a complete platform. If you add a second region, also add `global`."]
