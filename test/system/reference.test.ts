@@ -51,6 +51,8 @@ test("every block of a page is one that is run", () => {
     if (path === "operating/slow-links.md") own.push("nginx");
     // `libraries/install.test.ts` runs the programs of these pages.
     if (path.startsWith("libraries/")) own.push("go", "python");
+    // `deployment/replace.test.ts` runs this page's script.
+    if (path === "replace/upgrade.md") own.push("bash");
     const known = ["ts", "sh", "yaml", "console", ...own];
     // `console` blocks start servers, so they have their own test.
     for (const language of languages) expect(known).toContain(language);

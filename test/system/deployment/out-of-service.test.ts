@@ -14,17 +14,17 @@ test("a site of the small layout stops, returns and moves, with its store", asyn
     (await shell.run("command -v etcdctl")).code !== 0,
     "needs etcdctl: apt install etcd-client",
   );
-  const file = await describePlatform("start-small");
-  await expectSteps("start-small.md", "2. Start it, and create a store");
-  await expectSteps(page, "Stop a site", "Bring the site back");
+  const file = await describePlatform("small", block(page, "Start the example"));
+  await expectSteps(page, "Start the example", "Stop a site", "Bring the site back");
   await moveSite(file);
   await expectSteps(page, "Stop the former site");
 });
 
 test("a region of the full layout stops and returns, with its zone", async () => {
-  await describePlatform("build/three-regions");
+  const tutorial = "build/three-regions.md";
+  await describePlatform("build/three-regions", block(tutorial, "1. Describe the platform"));
   const start = ["2. Issue certificates", "3. Start the regions", "4. Connect"];
-  await expectSteps("build/three-regions.md", ...start);
+  await expectSteps(tutorial, ...start);
   await expectSteps(page, "Stop a region", "Bring the region back");
 });
 
@@ -41,13 +41,13 @@ test("the primary region is removed for good, and its successor leads", async ()
   await type({ command: "meridian status", output: ["global  eu-central-global-1 … 3 of 3"] });
 });
 
-/** Stops the last platform, and enters a new directory with a tutorial's fleet file. */
-async function describePlatform(tutorial: string): Promise<string> {
+/** Stops the last platform, and enters a new directory with this fleet file. */
+async function describePlatform(folder: string, fleet: string): Promise<string> {
   // Bash may remember ended jobs, and the page needs the next one to be `%1`.
   await shell.run("kill $(jobs -p); wait; disown -a; unset MERIDIAN_ENDPOINTS");
-  await type({ command: `mkdir -p ${at(tutorial)} && cd ${at(tutorial)}`, output: [] });
-  const file = at(`${tutorial}/fleet.yaml`);
-  writeFileSync(file, block(`${tutorial}.md`, "1. Describe the platform"));
+  await type({ command: `mkdir -p ${at(folder)} && cd ${at(folder)}`, output: [] });
+  const file = at(`${folder}/fleet.yaml`);
+  writeFileSync(file, fleet);
   return file;
 }
 
