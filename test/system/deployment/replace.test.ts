@@ -46,6 +46,7 @@ test.for([
         for (const exchange of exchangesOf(sectionOf(page, heading))) await type(exchange);
       }
     }
+    expect(readFileSync(at("contexts.json"), "utf8")).not.toContain("trial");
   },
 );
 
