@@ -5,12 +5,11 @@
  *
  *   MERIDIAN_REGION=apac node deploy/examples/flag-server.mjs
  *
- * MERIDIAN_ENDPOINTS (host:port,...) selects the platform (default: the local platform in this
- * directory). FLAGS is the parent node of the flags (default /global/flags). PORT is the port to
- * listen on (default 7390).
+ * `platform.mjs` says which variables select the platform. FLAGS is the parent znode of the flags
+ * (default /global/flags). PORT is the port to listen on (default 7390).
  */
 import { createServer } from "node:http";
-import { MeridianError } from "@meridian/client";
+import { MeridianError } from "meridian";
 import { connectNear } from "./platform.mjs";
 
 const root = process.env["FLAGS"] ?? "/global/flags";

@@ -1,26 +1,19 @@
 import { readFileSync } from "node:fs";
-import { connect } from "@meridian/client";
-import { parse } from "yaml";
+import { connect } from "meridian";
 
 /**
- * Connects from a region to the platform at MERIDIAN_ENDPOINTS (host:port,...). By default,
- * connects to the local platform in this directory, using its certificates.
+ * Connects from a region to the platform at MERIDIAN_ENDPOINTS (host:port,...), which by default is
+ * that of `npm start`. For a platform with TLS, TLS_CA, TLS_CERT and TLS_KEY name the PEM files.
  */
 export function connectNear(region = process.env["MERIDIAN_REGION"]) {
-  const given = process.env["MERIDIAN_ENDPOINTS"]?.split(",");
-  return connect({
-    ...(given === undefined ? localPlatform(region) : { endpoints: given }),
-    region,
-  });
+  const endpoints = process.env["MERIDIAN_ENDPOINTS"] ?? "127.0.0.1:7411";
+  if (process.env["TLS_CA"] === undefined) return connect({ endpoints, region });
+  const tls = { authority: pem("TLS_CA"), certificate: pem("TLS_CERT"), key: pem("TLS_KEY") };
+  return connect({ endpoints, region, tls });
 }
 
-function localPlatform(region) {
-  const file = process.env["MERIDIAN_TOPOLOGY"] ?? ".meridian/topology.yaml";
-  const { nodes, tls } = parse(readFileSync(file, "utf8"));
-  const near = nodes.filter((node) => node.tier === "regional" && node.region === region);
-  const endpoints = (near.length > 0 ? near : nodes).map((node) => node.address);
-  if (tls === undefined) return { endpoints };
-  const { authority, certificate, key } = tls;
-  const [ca, own, secret] = [authority, certificate, key].map((path) => readFileSync(path));
-  return { endpoints, tls: { authority: ca, certificate: own, key: secret } };
+function pem(variable) {
+  const file = process.env[variable];
+  if (file === undefined) throw new Error(`${variable} is not set`);
+  return readFileSync(file);
 }

@@ -6,13 +6,12 @@
  */
 import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { connectNear } from "./platform.mjs";
 import { Shop } from "./shop.mjs";
 
-const command = fileURLToPath(new URL("../../packages/cli/bin/meridian.js", import.meta.url));
-const chaos = (...args) => promisify(execFile)(process.execPath, [command, "chaos", ...args]);
+// `--no` keeps npx from downloading a package if this one is not installed.
+const chaos = (...args) => promisify(execFile)("npx", ["--no", "meridian", "chaos", ...args]);
 const codeOf = (error) => error.code ?? Promise.reject(error);
 
 /** Prints the answer to a call, or the code of its error. */

@@ -1,7 +1,7 @@
 /**
  * One region's part of a shop. Each kind of data is in the zone that suits it, so the shop takes
- * orders also while its region is cut off, and never sells more than it has. docs/build/shop.md explains
- * it, and `shop-day.mjs` runs it in three regions.
+ * orders also while its region is cut off, and never sells more than it has. `meridian help shop`
+ * explains it. `shop-day.mjs` runs it in three regions, and `shop-server.mjs` serves it over HTTP.
  */
 export class Shop {
   /** `name` keeps the data of several shops apart. */

@@ -53,7 +53,7 @@ const apart = { name: "@aws-sdk/client-s3", file: "s3.cjs" };
 // it sets this variable to the package's directory.
 const packed = process.env["npm_package_resolved"];
 const isPacked = packed !== undefined && existsSync(packed) && realpathSync(packed) === root;
-// `bin/build.mjs` needs only the command, bundled from the latest build.
+// `bin/build.mjs` needs only the command, and the client that the examples import.
 if (process.argv.includes("--command")) await makeCommand();
 else if (isPacked || process.argv.includes("--now")) await makeBundle();
 
@@ -63,7 +63,6 @@ async function makeBundle() {
   await buildPackages(run);
   rmSync(out, { recursive: true, force: true });
   const { build } = await import("esbuild");
-  await bundleClient(build);
   await bundleBenchPrograms(build);
   copyTypes(join(root, "packages"), "client", join(out, "types"));
   // A thread of the etcd door loads this file, which has its license in it.
@@ -81,6 +80,7 @@ async function makeCommand() {
   // `findAsset` falls back on this folder, which would keep a deleted asset alive.
   rmSync(join(out, "dashboard"), { recursive: true, force: true });
   for (const name of assetNames) cpSync(findAsset(name), join(out, "dashboard", name));
+  await bundleClient(build);
   await bundleCommand(build);
 }
 
@@ -216,14 +216,16 @@ function licensesOf(files) {
  * its line numbers and names appear in application stack traces.
  */
 async function bundleClient(build) {
-  await build({
+  const { outputFiles } = await build({
     ...common,
     entryPoints: [join(root, "packages/client/src/index.ts")],
     format: "esm",
+    write: false,
     outfile: join(out, "client.js"),
     plugins: [placesOfSources("import.meta.url")],
     banner: requireBanner,
   });
+  replaceFile(join(out, "client.js"), outputFiles[0].contents);
 }
 
 /** Bundles the loaders and the floor, which `bench compare` runs in processes of their own. */

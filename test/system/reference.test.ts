@@ -45,8 +45,8 @@ test("the programs of all pages compile as they stand there", async () => {
 
 test("every block of a page is one that is run", () => {
   for (const { path, languages } of pages) {
-    // This page's program needs certificates, so `deployment/three-regions.test.ts` runs it.
-    const own = path === "build/three-regions.md" ? ["js"] : [];
+    // `deployment/build-way.test.ts` runs the programs of these pages.
+    const own = path.startsWith("build/") ? ["js", "ini"] : [];
     // `surroundings/nginx.test.ts` runs this page's settings.
     if (path === "operating/slow-links.md") own.push("nginx");
     // `libraries/install.test.ts` runs the programs of these pages.

@@ -24,18 +24,25 @@ test("every line of the README and of the tour does what it says", async () => {
     .filter(({ section }) => section !== backendSection);
   expect(steps.length).toBeGreaterThan(20);
   const { authority = "", certificate = "", key = "" } = platform().tlsFiles ?? {};
+  const [endpoint = ""] = platform().endpoints["regional"]?.["us-west"] ?? [];
   shell = new Shell(root, {
     MERIDIAN_TOPOLOGY: join(platform().data, "topology.yaml"),
     ETCDCTL_CACERT: authority,
     ETCDCTL_CERT: certificate,
     ETCDCTL_KEY: key,
+    TLS_CA: authority,
+    TLS_CERT: certificate,
+    TLS_KEY: key,
   });
   for (const [at, { section, line, prints }] of steps.entries()) {
     // The first line uses the real `npx`, to show that npm finds the command.
     if (at === 1) await shell.run(quickNpx);
     // Another platform on this machine may have taken the first port for stores.
     const [, door = ""] = /^etcdctl --endpoints ([^\s,]+)/m.exec(shell.output) ?? [];
-    const { output, code } = await typed(shell, line.replace("127.0.0.1:23790", door), prints);
+    const here = line
+      .replace("127.0.0.1:23790", door)
+      .replace(/^(?=MERIDIAN_REGION=\S+ node )/, `MERIDIAN_ENDPOINTS=${endpoint} `);
+    const { output, code } = await typed(shell, here, prints);
     expect(output, `${section}: ${line}`).toContain(prints);
     expect(code, `${section}: ${line}\n${output}`).toBe(0);
   }

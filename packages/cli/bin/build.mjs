@@ -67,7 +67,7 @@ function savesOfInputs() {
 }
 
 function hashOf(folder) {
-  const outputs = [".tsbuildinfo", "bundle/meridian.cjs", "bundle/dashboard"];
+  const outputs = [".tsbuildinfo", "bundle/meridian.cjs", "bundle/client.js", "bundle/dashboard"];
   const built = outputs.flatMap((name) => filesAt(join(folder, "dist", name)));
   const hash = createHash("sha256");
   for (const file of [...inputsOf(folder), ...built]) {

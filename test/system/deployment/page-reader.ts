@@ -11,7 +11,8 @@ import { Shell } from "../support/shell.ts";
 import { blocksOf, type Exchange, exchangesOf, missingLines, sectionOf } from "./transcript.ts";
 
 /** Commands that see a change only after it has propagated, and that are safe to retry. */
-const repeatable = /^(?:dig|meridian (?:status|get|plan|fleet (?:diff|ready)|region add))\b/;
+const repeatable =
+  /^(?:dig|curl 127|(?:npx )?meridian (?:status|get|plan|fleet (?:diff|ready)|region add))\b/;
 
 let scratch: Scratch;
 export let shell: Shell;
@@ -24,7 +25,7 @@ beforeAll(async () => {
   writeFileSync(at("bin/meridian"), `#!/bin/sh\nexec ${process.execPath} ${program} "$@"\n`, {
     mode: 0o755,
   });
-  symlinkSync(join(root, "packages/client"), at("node_modules/meridian"));
+  symlinkSync(root, at("node_modules/meridian"));
   shell = new Shell(scratch.path, {
     MERIDIAN_CONTEXTS: at("contexts.json"),
     PATH: `${at("bin")}:${process.env["PATH"] ?? ""}`,

@@ -1,25 +1,21 @@
-/** Runs the page on three regions with TLS, and the operating pages that use its platform. */
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+/** Runs the operating pages that use the platform of the page on three regions with TLS. */
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 
-import { readNodeConfig } from "@meridian/server/config";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
-import { exchangesOf, sectionOf } from "./transcript.ts";
 
 const tutorial = "build/three-regions.md";
 
-test("a new user gets three regions with TLS, which survive the loss of one", async () => {
+test("the platform starts", async () => {
   writeFileSync(at("fleet.yaml"), block(tutorial, "1. Describe the platform"));
-  writeFileSync(at("web.mjs"), block(tutorial, "5. Connect an application", "js"));
-  await expectSteps(tutorial, "1. Describe the platform", "2. Issue certificates");
-  await expectSteps(tutorial, "3. Start the regions", "4. Connect", "5. Connect an application");
-  await expectSteps(tutorial, "6. Lose a region");
+  await expectSteps(tutorial, "2. Issue certificates", "3. Start the regions", "4. Connect");
+  await type({ command: 'meridian put /global/motto "still here"', output: [] });
 });
 
 test("the platform takes encryption and tokens at a restart, and keeps its data", async () => {
-  await expectSteps(tutorial, "7. Stop");
+  await expectSteps("build/open-the-shop.md", "Stop the trial");
   await expectSteps("operating/encryption.md", "Turn it on", "Changing the key");
   await expectSteps("operating/tokens.md", "Create a token");
   const settings =
@@ -64,26 +60,10 @@ test("each layout is described, and each kind of zone is created", async () => {
 
 test("certificates and their authority are replaced", async () => {
   await expectSteps("operating/certificates.md", "Renewing");
-  await expectSteps(tutorial, "7. Stop");
+  await expectSteps("build/open-the-shop.md", "Stop the trial");
 });
 
 test("a mistake in a configuration is refused with its line", async () => {
   writeFileSync(at("local-1.yaml"), block("operating/configuration.md", "Write the file"));
   await expectSteps("operating/configuration.md", "What can go wrong");
-});
-
-test("the steps for real machines put every file where the unit and the node look", async () => {
-  await type({ command: "mkdir -p machine/etc/systemd/system; cd machine", output: [] });
-  await expectSteps(tutorial, "Prepare the files");
-  for (const { command } of exchangesOf(sectionOf(tutorial, "Install each node"))) {
-    if (/useradd|systemctl/.test(command)) continue;
-    const own = command.replace(/^sudo |-o meridian /g, "").replaceAll(" /etc/", " etc/");
-    await type({ command: own, output: [] });
-  }
-  const unit = readFileSync(at("machine/etc/systemd/system/meridian@.service"), "utf8");
-  const [, config = ""] = /--config (\S+)/.exec(unit) ?? [];
-  const { tls } = readNodeConfig(at(`machine${config.replace("%i", "eu-west-1")}`));
-  if (typeof tls !== "object") throw new Error("the node has no certificates");
-  const files = [tls.authority, tls.certificate, tls.key];
-  expect(files.filter((file) => !existsSync(at(`machine${file}`)))).toEqual([]);
 });

@@ -37,12 +37,12 @@ export class Shell implements Disposable {
   }
 
   /** Runs a line and waits for it to finish. */
-  async run(line: string): Promise<LineEnd> {
+  async run(line: string, deadlineMs = lineMsMax): Promise<LineEnd> {
     this.#count += 1;
     const mark = `--- end of line ${this.#count}:`;
     const from = this.#output.length;
     this.#child.stdin?.write(`${line}\necho "${mark} $?"\n`);
-    return await until(`the end of ${line}`, lineMsMax, () => {
+    return await until(`the end of ${line}`, deadlineMs, () => {
       const output = this.#output.slice(from);
       const code = new RegExp(`${mark} (\\d+)`).exec(output)?.[1];
       return code === undefined ? undefined : { output, code: Number(code) };
