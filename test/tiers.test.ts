@@ -51,6 +51,7 @@ test("the files that the gate names exist", () => {
 test("a page is an input of the tests that run it, and of no others", () => {
   expect(staleAfter("docs/front-doors/kafka.md").toSorted()).toEqual([
     "test/system/doors/program-pages.test.ts",
+    "test/system/installed.test.ts",
     "test/system/reference.test.ts",
   ]);
 });

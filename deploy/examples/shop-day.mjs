@@ -11,7 +11,9 @@ import { connectNear } from "./platform.mjs";
 import { Shop } from "./shop.mjs";
 
 // `--no` keeps npx from downloading a package if this one is not installed.
-const chaos = (...args) => promisify(execFile)("npx", ["--no", "meridian", "chaos", ...args]);
+const chaos = (...args) => {
+  return promisify(execFile)("npx", ["--no", "--", "meridian", "chaos", ...args]);
+};
 const codeOf = (error) => error.code ?? Promise.reject(error);
 
 /** Prints the answer to a call, or the code of its error. */

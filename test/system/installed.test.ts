@@ -1,6 +1,7 @@
 /** Installs the command and the client as a new user would: from a tarball or a git URL. */
 import { spawn } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 
@@ -62,6 +63,45 @@ test("the packed command runs on every Node that is supported, and needs no regi
   const lines = readFileSync(join(scratch.path, bundle), "latin1").split("\n");
   expect(lines.filter((line) => line.length > 3_000).length).toBe(0);
   expect(lines.filter((line) => /[\u0080-\u00ff]/.test(line))).toEqual([]);
+});
+
+test("the package shows its manual, and has every page and picture that a page links", async () => {
+  const command = join(scratch.path, "packed/bin/meridian");
+  const help = (...words: readonly string[]) => {
+    return run(process.execPath, [command, "help", ...words], scratch.path);
+  };
+  expect((await help()).output).toContain("meridian help replace");
+  const first = await help("build");
+  const [, next = ""] = /meridian help (\S+)\n$/.exec(first.output) ?? [];
+  expect((await help(next)).output).toMatch(/^A shop that survives/);
+  expect((await help("get")).output).toMatch(/^Usage: meridian get/);
+
+  const packed = join(scratch.path, "packed/lib/node_modules/meridian");
+  const pagesIn = (folder: string): readonly string[] => {
+    const paths = readdirSync(folder, { recursive: true, encoding: "utf8" });
+    return paths.filter((path) => path.endsWith(".md")).sort();
+  };
+  expect(pagesIn(join(packed, "docs"))).toEqual(pagesIn(join(root, "docs/")));
+  // The links of a template lead from the page that is generated from it.
+  const pages = pagesIn(packed).filter((page) => !page.startsWith("test/reference/templates"));
+  const missing = pages.flatMap((page) => {
+    const text = readFileSync(join(packed, page), "utf8");
+    return [...text.matchAll(/\]\(([^):#]+\.(?:md|svg|png))[#)]/g)]
+      .filter(([, path = ""]) => !existsSync(join(packed, dirname(page), path)))
+      .map(([, path]) => `${page}: ${path}`);
+  });
+  expect(missing).toEqual([]);
+});
+
+test("the packed examples need no other package", async () => {
+  const examples = join(scratch.path, "packed/lib/node_modules/meridian/deploy/examples");
+  const programs = readdirSync(examples).filter((name) => name.endsWith(".mjs"));
+  expect(programs).toContain("shop-server.mjs");
+  const foreign = programs.filter((name) => {
+    return / from "(?!node:|\.\/|meridian")/.test(readFileSync(join(examples, name), "utf8"));
+  });
+  expect(foreign).toEqual([]);
+  expect(await run(process.execPath, ["platform.mjs"], examples)).toMatchObject({ code: 0 });
 });
 
 test("the packed command renders the rules and the boards of the repository", async () => {

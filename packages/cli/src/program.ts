@@ -14,7 +14,9 @@ import { addDnsCommand } from "./command/dns.ts";
 import { addEventCommands } from "./command/events.ts";
 import { addFleetCommands } from "./command/fleet.ts";
 import { addGamedayCommands } from "./command/gameday.ts";
+import { groupCommands } from "./command/help/groups.ts";
 import { fitHelp } from "./command/help-layout.ts";
+import { addHelpCommand } from "./command/help/help.ts";
 import { addHomesCommands } from "./command/zones/homes.ts";
 import { addImportCommand } from "./command/import.ts";
 import { addMigrateCommands } from "./command/migrate.ts";
@@ -47,9 +49,7 @@ import { checkEmptyArguments, refuseEmptyOptions } from "./text/empty-values.ts"
  */
 export function createProgram(output: Output): Command {
   const program = new Command("meridian")
-    .description(
-      "Hierarchical multi-region coordination: strict, regional and eventual data in one tree",
-    )
+    .description("A coordination service for many regions: what etcd and ZooKeeper are for one")
     .version(version())
     .showSuggestionAfterError()
     .enablePositionalOptions()
@@ -66,14 +66,10 @@ export function createProgram(output: Output): Command {
     writeOut: (text) => void process.stdout.write(fitHelp(text, terminalWidth() ?? 80)),
     ...(output === "json" && { writeErr: () => {} }),
   });
-  program.commandsGroup("Run a platform:");
   addPlatformCommands(program);
-  program.commandsGroup("Data:");
   addDataCommands(program);
   addEventCommands(program);
-  program.commandsGroup("Coordination:");
   addRecipeCommands(program);
-  program.commandsGroup("Zones and conflicts:");
   addZoneCommands(program);
   addRegionCommands(program);
   addGroupCommands(program);
@@ -82,12 +78,10 @@ export function createProgram(output: Output): Command {
   addSharedValueCommands(program);
   addConflictCommands(program);
   addQuotaCommands(program);
-  program.commandsGroup("Monitoring and failures:");
   addFleetCommands(program);
   addDebugCommands(program);
   addChaosCommands(program);
   addGamedayCommands(program);
-  program.commandsGroup("Operations:");
   addBackupCommands(program);
   addImportCommand(program);
   addMigrateCommands(program);
@@ -100,9 +94,10 @@ export function createProgram(output: Output): Command {
   addTokenCommands(program);
   addAccessCommands(program);
   addAuditCommand(program);
-  program.commandsGroup("Other commands:").helpCommand(true);
   addBenchCommands(program);
   addCompletionCommands(program);
+  addHelpCommand(program);
+  groupCommands(program);
   takeOtherNames(program);
   refuseEmptyOptions(program);
   return program;
