@@ -1,11 +1,10 @@
+/** `meridian --help` and `meridian help`, as built, on the pages as they are now. */
 import { fileURLToPath } from "node:url";
 
+import { main } from "@meridian/cli/dist/main.js";
+import { Manual } from "@meridian/cli/dist/manual/manual.js";
+import { createProgram } from "@meridian/cli/dist/program.js";
 import { afterEach, expect, test, vi } from "vitest";
-
-import { main } from "../packages/cli/src/main.ts";
-import { Manual } from "../packages/cli/src/manual/manual.ts";
-import { createProgram } from "../packages/cli/src/program.ts";
-import { collectOutput, type Printed } from "../packages/cli/test/support/printed.ts";
 
 const docs = fileURLToPath(new URL("../docs/", import.meta.url));
 const manual = new Manual(`${docs}..`);
@@ -14,8 +13,15 @@ afterEach(() => {
   process.exitCode = undefined;
 });
 
-async function run(...args: readonly string[]): Promise<Printed & { readonly code: number }> {
-  const printed = collectOutput();
+async function run(...args: readonly string[]) {
+  const printed = { out: "", err: "" };
+  for (const key of ["out", "err"] as const) {
+    vi.spyOn(process[`std${key}`], "write").mockImplementation((text, done: unknown) => {
+      printed[key] += String(text);
+      if (typeof done === "function") done();
+      return true;
+    });
+  }
   process.exitCode = undefined;
   await main(args);
   vi.restoreAllMocks();
@@ -25,7 +31,7 @@ async function run(...args: readonly string[]): Promise<Printed & { readonly cod
 test("--help lists every command, by the two ways, and `store` first", async () => {
   const { out } = await run("--help");
   expect(out).toMatch(/\n\nReplace etcd or ZooKeeper.*:\n {2}store [^]*\n\nBuild for several/);
-  const listed = [...out.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name]) => name);
+  const listed = [...out.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name = ""]) => name);
   const all = createProgram("text").commands.map((command) => command.name());
   expect(listed.toSorted()).toEqual(all.filter((name) => name !== "__complete").toSorted());
 });

@@ -1,11 +1,11 @@
+/** Any page can break a link, so this is a static check. It uses the built command's code. */
 import { fileURLToPath } from "node:url";
 
+import { Manual } from "@meridian/cli/dist/manual/manual.js";
+import { sectionsOf } from "@meridian/cli/dist/manual/sections.js";
+import { terminalText } from "@meridian/cli/dist/manual/terminal-text.js";
+import { createProgram } from "@meridian/cli/dist/program.js";
 import { expect, test } from "vitest";
-
-import { Manual } from "../packages/cli/src/manual/manual.ts";
-import { sectionsOf } from "../packages/cli/src/manual/sections.ts";
-import { terminalText } from "../packages/cli/src/manual/terminal-text.ts";
-import { createProgram } from "../packages/cli/src/program.ts";
 
 const manual = new Manual(fileURLToPath(new URL("../", import.meta.url)));
 

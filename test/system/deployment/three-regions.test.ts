@@ -1,7 +1,7 @@
 /** Runs the operating pages that use the platform of the page on three regions with TLS. */
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { parse, stringify } from "yaml";
 
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
