@@ -12,6 +12,8 @@ test("the platform starts", async () => {
   writeFileSync(at("fleet.yaml"), block(tutorial, "1. Describe the platform"));
   await expectSteps(tutorial, "2. Issue certificates", "3. Start the regions", "4. Connect");
   await type({ command: 'meridian put /global/motto "still here"', output: [] });
+  const transfer = "until meridian global transfer --region eu-west; do sleep 1; done";
+  await type({ command: transfer, output: [] });
 });
 
 test("the platform takes encryption and tokens at a restart, and keeps its data", async () => {
