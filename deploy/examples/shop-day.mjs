@@ -35,7 +35,18 @@ async function until(call, answer) {
   throw new Error(`no answer was ${answer}`);
 }
 
-/** A client refuses calls until it has reconnected, and a long partition has ended its session. */
+/** Ships an order, with a new session if a long partition has ended the client's. */
+async function ship(shop) {
+  try {
+    return await shop.ship(30_000);
+  } catch (error) {
+    if (error.code !== "SESSION_EXPIRED") throw error;
+    shop.meridian.renew();
+    return await shop.ship(30_000);
+  }
+}
+
+/** A client refuses calls until it has reconnected, and may lose its session meanwhile. */
 async function shipAfterOutage(shop) {
   for (const endMs = Date.now() + 60_000; ; await sleep(200)) {
     try {
@@ -70,7 +81,7 @@ try {
   await visit(apac, "emi", 1);
   await show(apac, "regional stock", apac.stock("regional"));
   await show(apac, "strict stock", apac.stock("strict"));
-  await show(apac, "ship", apac.ship(30_000));
+  await show(apac, "ship", ship(apac));
 
   console.log("apac is back.");
   await chaos("heal");
