@@ -22,7 +22,7 @@ test("a value that is removed after a crash and going back leaves no file", asyn
   await using cluster = await Cluster.start(scratch, 1, settings, { programOf: () => running });
   const node = cluster.nodes[0]!;
   const client = await cluster.client();
-  const filesOf = (prefix: string) => readdirSync(node.data).filter((it) => it.startsWith(prefix));
+  const snapshots = () => readdirSync(node.data).filter((it) => /^snapshot-\d/.test(it));
   const restartOn = async (release: string, by?: NodeJS.Signals): Promise<void> => {
     await node.stop(by);
     running = release;
@@ -31,11 +31,11 @@ test("a value that is removed after a crash and going back leaves no file", asyn
   };
   /** Writes until a later snapshot has replaced the present one. */
   const replaceSnapshot = async (): Promise<void> => {
-    const before = filesOf("snapshot-");
+    const before = snapshots();
     await until("a new snapshot", 30_000, async () => {
       const writes = Array.from({ length: 20 }, () => client.set("/regions/local", "filler"));
       await Promise.all(writes);
-      const now = filesOf("snapshot-");
+      const now = snapshots();
       return (now.length === 1 && !before.includes(now[0]!)) || undefined;
     });
   };

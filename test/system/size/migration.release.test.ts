@@ -22,7 +22,7 @@ test("nothing is lost, also on the way back before finalizing", async (context) 
   await using platform = await StorePlatform.start({ ...plan, limits }, released);
   using client = new EtcdClient((await platform.create("busy", "etcd"))("eu-1"));
   const data = join(platform.scratch.path, "eu-1");
-  const snapshots = () => readdirSync(data).filter((name) => name.startsWith("snapshot-"));
+  const snapshots = () => readdirSync(data).filter((name) => /^snapshot-\d/.test(name));
   const written: (Put & { revision: number })[] = [];
   const { key } = podOf("/", 0);
 
