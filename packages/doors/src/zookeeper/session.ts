@@ -103,8 +103,8 @@ export class ZookeeperSession implements ReadOnlySession {
   /** Number of open pings that bypass the order of responses. */
   #pings = 0;
   #welcome: IWelcome | undefined;
-  /** Whether the session has been confirmed to the client. */
   readonly #hidden: HiddenRecords;
+  /** Whether the session has been confirmed to the client. */
   #isAccepted = false;
   #pingedAtMs = -Infinity;
   #isFlushing = false;

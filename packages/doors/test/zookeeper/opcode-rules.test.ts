@@ -72,6 +72,7 @@ const translator = {
   system: { refuse: () => 0 },
   watches: { add: () => ({ id: 1, watch: { path } }) },
   identities: { listOf: () => ({ entries: acl }) },
+  recordsBelow: () => [],
   arrivalOf: () => 0,
   indexOf: () => 1,
 } as unknown as Translator;
