@@ -63,7 +63,14 @@ test("locks and leases pass the judge during an upgrade and the way back", async
   const records = { locks, counters, onWait: waits.add };
   const scene = await leaseScene(clients, findings);
   const sessionsNow = () => Promise.all(scene.nodeClients.map((client) => client.session()));
-  const sessions = await until("the sessions are open", 30_000, sessionsNow);
+  const sessions = await until("the sessions are open", 30_000, async () => {
+    const ids = await sessionsNow();
+    // A ZooKeeper library reports 0 until it has connected.
+    const isOpening = scene.nodeClients.some(
+      (client, at) => client instanceof ZooKeeperClient && ids[at] === "0",
+    );
+    return isOpening ? undefined : ids;
+  });
   const calls = lockCalls(clients.gateway(), records);
   const tasks = [
     ...(await lockTasks(clients, records)),
