@@ -1,6 +1,7 @@
-/** A residency reaches the disks of clusters that stored a zone earlier. */
+/** What becomes of the copies at clusters that stored a zone earlier. */
 import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
+import { a, staged } from "../zones/staged.ts";
 import { groupIn } from "./plans.ts";
 
 /** Writes a secret to /z, and moves the zone to a group in us-west. */
@@ -56,4 +57,18 @@ test("a restricted zone that leaves a group does not end the history of the othe
   const { stage } = await moved({ home: "europe", residency: ["eu-west", "us-west"] });
   const { tree } = await stage.group("europe").led();
   expect([tree.evictedIndex, tree.residueIndex > 0]).toEqual([0, true]);
+});
+
+test("a zone moves back while its former home's copy is dropped", async () => {
+  const { client, done, run, link } = await staged();
+  link(a, "global", { delayMs: 200 });
+  // The copy is dropped after 15 to 25 s. Each move takes longer than the step of this loop.
+  for (let restMs = 14_000; restMs <= 22_000; restMs += 800) {
+    await done(client.zones.move("/z", "global"));
+    await done(client.zones.move("/z", a));
+    await run(restMs);
+  }
+  expect(await done(client.zones.list())).toContainEqual(
+    expect.objectContaining({ prefix: "/z", home: a }),
+  );
 });

@@ -155,11 +155,19 @@ export class ZoneMoves {
     return [from, to].some((home) => this.#context.member.tree.isGroup(home));
   }
 
-  /** Whether another change has taken a zone from its old home, or ended the new home's copy. */
   #isOutdated(homes: Homes): boolean {
-    const { cluster, zone } = this.#context.member.tree.ownership(homes.prefix);
-    if (cluster !== homes.from) return true;
-    return this.#hasGroup(homes) && zone.copiedBy?.includes(homes.to) !== true;
+    return this.#hasLeft(homes) || this.#lacksCopy(homes);
+  }
+
+  /** Whether another change has taken a zone from its old home. */
+  #hasLeft({ prefix, from }: Homes): boolean {
+    return this.#context.member.tree.ownership(prefix).cluster !== from;
+  }
+
+  /** Whether the new home's copy has ended. One that an earlier move left may end at any time. */
+  #lacksCopy(homes: Homes): boolean {
+    const { copiedBy } = this.#context.member.tree.ownership(homes.prefix).zone;
+    return this.#hasGroup(homes) && copiedBy?.includes(homes.to) !== true;
   }
 
   /** The groups that keep a copy of a zone, for the doors and watchers that they serve. */
@@ -219,14 +227,17 @@ export class ZoneMoves {
     if (!this.#isOutdated(homes)) await this.#rehearse(homes, old);
     const sinceMs = clock.nowMs();
     let id = request.id;
+    let needsCopy = false;
     await tables.edit(caller, () => {
       const { zones } = tables;
       // A write whose outcome was unknown did apply, and the leader has completed the move.
       if (zoneAt(zones, prefix)?.moved?.id === id) return undefined;
       const zone = this.#movable(prefix, to);
-      if (this.#isOutdated(homes)) {
+      if (this.#hasLeft(homes)) {
         throw new MeridianError("BAD_VERSION", `${prefix} has changed meanwhile: try again`);
       }
+      needsCopy = this.#lacksCopy(homes);
+      if (needsCopy) return undefined;
       id = zone.moving?.id ?? id;
       if (zone.moving !== undefined) return undefined;
       const isNew = !zones.some((each) => each.prefix === prefix);
@@ -235,6 +246,8 @@ export class ZoneMoves {
       const sealed = { ...zone, moving: { to, id, isDriven: true, ...kind } };
       return { [zonesPath]: zonesWith(zones, prefix, sealed) };
     });
+    // The caller repeats its request, which starts a new copy.
+    if (needsCopy) return { ...request, from, nodes: 0, step: "copying" };
     const move = { prefix, from, to, id, ...sizeOf(old) };
     const run = this.#runs.get(id) ?? this.#drive({ ...move, sessions: old.sessions });
     if (id === request.id) run.sinceMs = sinceMs;
