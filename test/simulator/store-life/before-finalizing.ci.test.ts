@@ -84,3 +84,31 @@ test("only servers write the former stores, and a backup knows their ports", asy
   const { table } = await BackupMoment.read(location, manifest, Infinity);
   expect(table).toMatchObject([{ name: "s", port, state: "deleted" }]);
 });
+
+test.each(["before", "after"])(
+  "a private store's data stays private until it is deleted %s finalizing",
+  async (when) => {
+    const { client, done, run, create, remove, treeOf, finalize } = await upgrading();
+    const verdicts = (team: string) => {
+      const identities = [`meridian://shop/any/client/${team}`];
+      const write = { kind: "set", path: key, data: Buffer.of(), version: -1 } as const;
+      const read = treeOf(a).stores.guard?.refuse(identities, "read", key);
+      return [read?.code, treeOf(a).refuseRecordWrite(write, { identities })?.code];
+    };
+    await create("s", { allow: ["web"] });
+    await done(client.create(key, "kept", { parents: true }));
+    await remove("s", false);
+    if (when === "after") finalize();
+    await create("other", { allow: ["batch"] });
+    await run(1_000);
+    expect(verdicts("batch")).toEqual(["PERMISSION_DENIED", "PERMISSION_DENIED"]);
+    expect(verdicts("web")).toEqual([undefined, undefined]);
+    await create("s", { root: "/stores/s", allow: ["web"] });
+    const { mtimeMs } = treeOf(a).stat(key)!;
+    await remove("s", true);
+    await run(1_000);
+    expect(verdicts("batch")).toEqual([undefined, undefined]);
+    const batch = ["meridian://shop/any/client/batch"];
+    expect(treeOf(a).stores.guard?.hidesPast(batch, [{ path: key } as never], mtimeMs)).toBe(true);
+  },
+);

@@ -95,7 +95,8 @@ export class DesiredStates {
       const left = deleteData ? unfinishedIn(tree).find((it) => it.id === id) : undefined;
       if (left !== undefined) {
         refuseSplit(tree, left);
-        return { ...withRecords(tree, id, left), ...withFormer(tree, left, "deleted") };
+        const former = withFormer(tree, left, "deleted", this.#context.clock.wallMs());
+        return { ...withRecords(tree, id, left), ...former };
       }
       const old = find(tree);
       if (old === undefined || old.state === "deleting") return undefined;

@@ -78,9 +78,10 @@ export class EarlierFormat {
   /** Removes a store, or goes on with its interrupted deletion. */
   async remove(record: StoreRecord, deletesData: boolean): Promise<void> {
     const { id, root } = record;
+    const { clock } = this.#context;
     await this.#edit([storesPath, formerStoresPath], (tree) => {
       if (record.state === "deleting" || tree.stores.at(root)?.id !== id) return {};
-      const former = withFormer(tree, record, deletesData ? "deleting" : "removed");
+      const former = withFormer(tree, record, deletesData ? "deleting" : "removed", clock.wallMs());
       return { ...withRecords(tree, id), ...former };
     });
     await this.#closed(record);
@@ -93,7 +94,7 @@ export class EarlierFormat {
     await this.#deleteBelow(root, isDue);
     await this.#edit([quotasPath], (tree) => (isDue() ? withQuota(tree, root, undefined) : {}));
     await this.#edit([formerStoresPath], (tree) =>
-      isDue() ? withFormer(tree, record, "deleted") : {},
+      isDue() ? withFormer(tree, record, "deleted", clock.wallMs()) : {},
     );
     await this.#edit([zonesPath], (tree) =>
       tree.stores.at(root) ? {} : withZone(tree, root, undefined),

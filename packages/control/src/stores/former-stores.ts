@@ -2,6 +2,7 @@ import { utf8Text } from "@meridian/merge";
 import {
   areNested,
   formerStoresPath,
+  isPrivate,
   parseFormerStores,
   type StoreRecord,
   type Tree,
@@ -50,10 +51,12 @@ export function withFormer(
   tree: Tree,
   { id, name, protocol, root, port, allow, ownTls }: StoreRecord,
   state: "removed" | "deleting" | "deleted",
+  nowMs: number,
 ): TableEdit {
   const others = formerStores(tree)
     .map((it) => (it.root === root ? ({ ...it, state: "deleted" } as const) : it))
     .filter((it) => it.port !== port || it.state === "deleting");
-  const privacy = state === "deleting" && { allow, ownTls };
+  const past = isPrivate({ allow, ownTls }) && { privateUntilMs: Math.ceil(nowMs) };
+  const privacy = state === "deleted" ? past : { allow, ownTls };
   return { [formerStoresPath]: [...others, { id, name, protocol, root, port, ...privacy, state }] };
 }

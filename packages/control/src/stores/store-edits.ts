@@ -22,6 +22,7 @@ import {
 } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
+import { portHolders } from "./former-stores.ts";
 
 /** Keeps the table well below the size of a node, so that no later step fails for lack of room. */
 export const recordsMax = 3_000;
@@ -56,7 +57,7 @@ export function withRetiredPort(tree: Tree, store: IStore): TableEdit | undefine
   const given = { name, protocol: store.protocol as StoreRecord["protocol"], root, port };
   const fault = faultOfStore(given, []);
   if (fault !== undefined) throw refused(fault);
-  if (table.some((it) => it.port === port)) return undefined;
+  if (portHolders(tree).some((it) => it.port === port)) return undefined;
   if (table.length >= recordsMax) throw blocked(`stores have used ${recordsMax} ports`);
   const id = `port ${port}`;
   return withRecords(tree, id, { ...given, id, state: "deleted" });

@@ -6,6 +6,7 @@ import type { Loss } from "../zones/journal.ts";
 import type { AccessList } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import type { Session } from "../sessions/session-table.ts";
+import { formerStoresPath } from "../stores/former-stores.ts";
 import { storesPath } from "../stores/store-table.ts";
 import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
@@ -306,7 +307,7 @@ export class Draft {
     else if (change.path === accessPath) this.#accessChanged = true;
     else if (change.path === absencesPath) this.#absencesChanged = true;
     else if (change.path === regionsPath) this.#regionsChanged = true;
-    else if (change.path === storesPath) this.storesChanged = true;
+    else if (change.path === storesPath || change.path === formerStoresPath) this.storesChanged = true;
   }
 
   #touch(node: Znode): void {

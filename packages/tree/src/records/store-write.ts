@@ -23,7 +23,7 @@ export function refuseStoreWrite(
   const damage = refuseDamage(state, write);
   // Only the log knows the outcome of a repeated write, so the tree decides wherever it can. A new
   // zone table is acted on before it is applied.
-  const isLeft = writeGuard !== undefined && !isProvisional && !write.path.startsWith(tablesPath);
+  const isLeft = writeGuard === guard && !isProvisional && !write.path.startsWith(tablesPath);
   if (isLeft && damage === undefined) return undefined;
   const node = state.nodes.get(write.path);
   return (

@@ -1,4 +1,5 @@
 import { parseJson } from "@meridian/merge";
+import { isPrivate } from "../access/tenants.ts";
 import type { StoreRecord } from "./store-record.ts";
 import { faultOfStore, storesPath } from "./store-table.ts";
 
@@ -17,4 +18,18 @@ export function parseFormerStores(text: string): readonly StoreRecord[] | string
   const records = list as readonly StoreRecord[];
   const fault = records.map((it) => faultOfStore(it, [])).find((it) => it !== undefined);
   return fault === undefined ? records : `${formerStoresPath} is not valid: ${fault}`;
+}
+
+/**
+ * The former stores whose data or history may still be hidden from tenants. Kept data belongs to
+ * any store that has served its root since. A store that never served has no port.
+ */
+export function stillGuarded(
+  former: readonly StoreRecord[],
+  table: readonly StoreRecord[],
+): readonly StoreRecord[] {
+  return former.filter((old) => {
+    if (old.state === "deleted") return old.privateUntilMs !== undefined;
+    return isPrivate(old) && !table.some(({ root, port }) => root === old.root && port !== 0);
+  });
 }

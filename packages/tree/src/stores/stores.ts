@@ -12,6 +12,7 @@ import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { AccessRules } from "../access/access-rules.ts";
 import { compactionRecords, storeMark } from "../values/versioned-roots.ts";
+import { formerStoresPath, parseFormerStores, stillGuarded } from "./former-stores.ts";
 import type { Incoming } from "./incoming.ts";
 import { RootMap } from "./root-map.ts";
 import {
@@ -45,10 +46,12 @@ export class Stores {
   guard: StoreGuard | undefined;
   /**
    * The guard of private stores, if it judges writes as they are applied. Earlier releases have no
-   * guard, so this waits for a table that they cannot have written.
+   * guard, so this waits for a table that they cannot have written, and lacks the former stores.
    */
   writeGuard: StoreGuard | undefined;
-  #guarded: readonly [readonly StoreRecord[], unknown] | undefined;
+  /** What the guards were made from. */
+  #guarded: readonly unknown[] = [];
+  #former: readonly StoreRecord[] = [];
   /** Whether the table was written after an upgrade from format 5 was finalized. */
   hasStates = false;
   readonly #state: State;
@@ -128,11 +131,18 @@ export class Stores {
   #renewGuard(): void {
     const { table, records } = this;
     const { rules } = this.#state;
-    if (this.#guarded?.[0] === table && this.#guarded[1] === rules) return;
-    this.#guarded = [table, rules];
-    const guard = new StoreGuard(table, rules?.table);
+    const node = this.#state.nodes.get(formerStoresPath);
+    const sources = [table, rules, node === undefined ? "[]" : utf8Text(node.data)] as const;
+    if (sources.every((it, at) => it === this.#guarded[at])) return;
+    this.#guarded = sources;
+    const former = parseFormerStores(sources[2]);
+    // An unreadable list comes from a newer release, so the old one stays in effect.
+    if (typeof former !== "string") this.#former = former;
+    const kept = stillGuarded(this.#former, table);
+    const ofTable = new StoreGuard(table, rules?.table);
+    const guard = kept.length > 0 ? new StoreGuard([...kept, ...table], rules?.table) : ofTable;
     this.guard = records.length > 0 || guard.hides ? guard : undefined;
-    this.writeGuard = this.hasStates && guard.roots.length > 0 ? guard : undefined;
+    this.writeGuard = this.hasStates && ofTable.roots.length > 0 ? ofTable : undefined;
   }
 
   /** All of the table, with the deleted stores. */
