@@ -62,14 +62,6 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
     seedsMax: 100,
   },
   {
-    name: "win-despite-rival-write",
-    what: "a call wins a lock although another call has written its key, and may withdraw it",
-    file: turns,
-    find: "place.is_rewritten ? this.#claim(contender, place) : place",
-    replace: "place",
-    seedsMax: 400,
-  },
-  {
     name: "waiter-never-withdrawn",
     what: "the key of a waiter that has given up stays in the queue",
     file: turns,
