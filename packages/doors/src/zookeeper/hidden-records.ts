@@ -4,7 +4,7 @@ import {
   nameOf,
   UnreadableValueError,
 } from "@meridian/tree";
-import type { Encodable, IRequest, IResponse, IStat } from "@meridian/wire";
+import type { IResponse, IStat } from "@meridian/wire";
 import type { PlatformView } from "../node/clusters.ts";
 import { Unanswerable } from "./translation/plan.ts";
 
@@ -33,23 +33,8 @@ export class HiddenRecords {
     return found;
   }
 
-  /** Removes the records from the node's response to a request. */
-  removeFrom(request: Encodable<IRequest>, answer: IResponse): IResponse {
-    const { get, exists, children, getAccess, descendants, set, setAccess } = request;
-    const path = (get ?? exists ?? children ?? getAccess ?? descendants ?? set ?? setAccess)?.path;
-    if (path !== undefined) return this.#at(path, answer);
-    const { reads, multi } = answer;
-    if (reads !== undefined) {
-      const pathAt = (at: number): string => request.multiRead?.parts?.[at]?.path ?? "";
-      const parts = reads.parts.map((part, at) => this.#at(pathAt(at), part));
-      return { ...answer, reads: { ...reads, parts } };
-    }
-    if (multi === undefined) return answer;
-    const parts = multi.parts.map((part) => this.#at(part.node?.path ?? "", part));
-    return { ...answer, multi: { ...multi, parts } };
-  }
-
-  #at<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+  /** Removes the records from the node's result for a path. */
+  removeFrom<Result extends Partial<IResponse>>(path: string, result: Result): Result {
     if (!tellsOfChildren(result)) return result;
     const { node, exists, children, access, count } = result;
     const names = children && this.#shown(path, children.names);

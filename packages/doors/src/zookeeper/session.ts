@@ -30,6 +30,7 @@ import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
 import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import { shownStat, withShownStats } from "./shown-stats.ts";
+import { type Differences, shownAnswer } from "./shown-answer.ts";
 import type { SystemNodes } from "./system-nodes.ts";
 import { type Plan, type Reply, type Translator, Unanswerable } from "./translation/plan.ts";
 import { needsQuorum, ruleOfOpcode } from "./translation/table.ts";
@@ -103,7 +104,7 @@ export class ZookeeperSession implements ReadOnlySession {
   /** Number of open pings that bypass the order of responses. */
   #pings = 0;
   #welcome: IWelcome | undefined;
-  readonly #hidden: HiddenRecords;
+  readonly #differences: Differences;
   /** Whether the session has been confirmed to the client. */
   #isAccepted = false;
   #pingedAtMs = -Infinity;
@@ -145,8 +146,9 @@ export class ZookeeperSession implements ReadOnlySession {
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
       context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
-    this.#hidden = options.hidden;
-    const recordsBelow = (path: string): readonly string[] => this.#hidden.below(path);
+    const { hidden } = options;
+    this.#differences = { hidden, system };
+    const recordsBelow = (path: string): readonly string[] => hidden.below(path);
     const more = { recordsBelow, arrivalOf, indexOf, movedStat };
     this.#translator = { paths, system, watches: this.watches, identities, ...more };
   }
@@ -375,9 +377,9 @@ export class ZookeeperSession implements ReadOnlySession {
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (given) => {
         if (this.#link.hasLeft) return this.#link.onZonesChanged();
-        const shown = this.#unlessUnanswerable(() => this.#hidden.removeFrom(request, given));
-        if (shown === undefined) return;
-        const answer = this.#translator.system.addTo(request, shown);
+        const show = (): IResponse => shownAnswer(this.#differences, request, given);
+        const answer = this.#unlessUnanswerable(show);
+        if (answer === undefined) return;
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);

@@ -1,11 +1,4 @@
-import {
-  type Encodable,
-  errorCodeName,
-  fillResponse,
-  type IRequest,
-  type IResponse,
-  type IStat,
-} from "@meridian/wire";
+import { errorCodeName, fillResponse, type IResponse, type IStat } from "@meridian/wire";
 import { refusalOf } from "../node/access.ts";
 import { errorCode } from "./protocol/error-code.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
@@ -61,23 +54,8 @@ export class SystemNodes {
     return version === -1 || version === 0 ? 0 : errorCode.badVersion;
   }
 
-  /** Adds the system nodes to the node's response to a request. */
-  addTo(request: Encodable<IRequest>, answer: IResponse): IResponse {
-    const { get, exists, children, getAccess, descendants, set, setAccess } = request;
-    const path = (get ?? exists ?? children ?? getAccess ?? descendants ?? set ?? setAccess)?.path;
-    if (path !== undefined) return this.#at(path, answer);
-    const { reads, multi } = answer;
-    if (reads !== undefined) {
-      const pathAt = (at: number): string => request.multiRead?.parts?.[at]?.path ?? "";
-      const parts = reads.parts.map((part, at) => this.#at(pathAt(at), part));
-      return { ...answer, reads: { ...reads, parts } };
-    }
-    if (multi?.parts.some(({ node }) => node?.path === this.#root) !== true) return answer;
-    const parts = multi.parts.map((part) => this.#at(part.node?.path ?? "", part));
-    return { ...answer, multi: { ...multi, parts } };
-  }
-
-  #at<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+  /** Adds the system nodes to the node's result for a path. */
+  addTo<Result extends Partial<IResponse>>(path: string, result: Result): Result {
     if (this.#isOfQuota(path)) {
       const { error } = refusalOf("UNSUPPORTED", "`meridian quota` shows this quota");
       return { ...result, error };

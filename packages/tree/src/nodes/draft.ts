@@ -307,7 +307,8 @@ export class Draft {
     else if (change.path === accessPath) this.#accessChanged = true;
     else if (change.path === absencesPath) this.#absencesChanged = true;
     else if (change.path === regionsPath) this.#regionsChanged = true;
-    else if (change.path === storesPath || change.path === formerStoresPath) this.storesChanged = true;
+    else if (change.path === storesPath || change.path === formerStoresPath)
+      this.storesChanged = true;
   }
 
   #touch(node: Znode): void {
