@@ -114,7 +114,7 @@ export interface Watched extends Span {
   readonly root: string;
   /** The zones that the watch has named as left out. */
   readonly omitted: readonly string[];
-  readonly events: Pick<Told, "kind" | "path" | "data">[];
+  readonly events: (Pick<Told, "kind" | "path" | "data"> & { readonly maybeSeen?: boolean })[];
 }
 
 /** Values of a plot on a server's disk, at the end of a round. */

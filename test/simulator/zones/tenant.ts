@@ -196,11 +196,13 @@ export class Tenant {
       watched = { name, root, omitted, events: [], ...span };
       recorder.history.watches.push(watched);
       recorder.tell(`  ${name} is ready`);
-      for await (const { kind, path: at, text } of watch) {
+      for await (const { kind, path: at, text, maybeSeen } of watch) {
         if (!at.startsWith(`${root}/`)) continue;
-        watched.events.push({ kind, path: at, data: kind === "deleted" ? undefined : text });
+        const data = kind === "deleted" ? undefined : text;
+        watched.events.push({ kind, path: at, data, maybeSeen });
         recorder.counter.count("events");
-        recorder.tell(`  ${name}: ${kind} ${at} ${text?.startsWith("mark:") ? text : ""}`);
+        const value = text?.startsWith("mark:") ? text : "";
+        recorder.tell(`  ${name}: ${kind} ${at} ${value}${maybeSeen ? " (maybe seen)" : ""}`);
       }
     } catch (error) {
       recorder.note({ verb: "watch", path, mode, root, region, ...endingOf(error) });

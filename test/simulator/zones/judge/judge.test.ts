@@ -38,10 +38,11 @@ const put = (settings: ZoneChange, outcome = "ok"): Change => ({
 const move = (to: string): Change => ({ way: "move", prefix, to, outcome: "ok" });
 const takeover: Change = { way: "takeover", prefix, lost: "apac", outcome: "ok" };
 const compacted = { verb: "watch", outcome: "COMPACTED" } as const;
+/** A value that ends in `?` is marked as maybe seen. */
 const watched = (...values: readonly string[]): Sketch => {
-  const events = values.map(
-    (data) => ({ kind: data === "a" ? "created" : "changed", path, data }) as const,
-  );
+  const events = values.map(([data, mark]) => {
+    return { kind: data === "a" ? "created" : "changed", path, data, maybeSeen: !!mark } as const;
+  });
   const watch = { name: "watch", root, omitted: [], fromMs: 0, toMs: Infinity, events };
   return { calls: [create, set, list(node("b", 1))], watches: [watch] };
 };
@@ -140,6 +141,12 @@ const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] 
   ["watch", "an event is skipped", (isWrong) => (isWrong ? watched("b") : watched("a", "b"))],
   ["watch", "a watch falls silent", (isWrong) => (isWrong ? watched("a") : watched("a", "b"))],
   ["watch", "an event repeats", (isWrong) => watched("a", "b", ...(isWrong ? ["b"] : []))],
+  ["watch", "a repeat is not marked", (isWrong) => watched("a", "b", isWrong ? "b" : "b?")],
+  [
+    "watch",
+    "marked repeats end with an old value",
+    (isWrong) => watched("a", "b", "a?", ...(isWrong ? [] : ["b?"])),
+  ],
   [
     "error",
     "a watch ends after the fault is over",

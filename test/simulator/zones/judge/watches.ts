@@ -31,7 +31,7 @@ export function* judgeWatches(plot: Circumstances, history: History): Iterable<F
     const byNode = [...new Set(due.map(({ path }) => path))].map((path) => {
       return due.filter((call) => call.path === path);
     });
-    const told = { ...watch, events: withoutRollbacks(watch, plot, possible) };
+    const told = { ...watch, events: withoutRepeats(withoutRollbacks(watch, plot, possible)) };
     for (const part of [calm, ...byNode]) yield* breachesOf(told, part, restMs);
     for (const call of writes.filter((it) => it.value && plot.fateOf(it) === "failed")) {
       if (!watch.events.some(({ data }) => data === call.value)) continue;
@@ -58,6 +58,21 @@ function withoutRollbacks(
     const earlier = events.slice(0, place).filter((event) => event.path === path);
     const isAfterLoss = lost.some((it) => it.path === path && it.value === earlier.at(-1)?.data);
     return !isAfterLoss || !earlier.some((event) => event.data === data);
+  });
+}
+
+/** A repeat is right if it is marked, and does not leave the watcher with a node's older state. */
+function withoutRepeats(events: Watched["events"]): Watched["events"] {
+  type Event = (typeof events)[number];
+  const isSame = (one: Event, other: Event | undefined): boolean =>
+    one.kind === other?.kind && one.path === other.path && one.data === other.data;
+  const news = events.filter((event, place) => {
+    return event.maybeSeen !== true || !events.slice(0, place).some((it) => isSame(event, it));
+  });
+  return events.filter((event) => {
+    if (news.includes(event)) return true;
+    const isAlike = ({ path }: Event): boolean => path === event.path;
+    return event === events.findLast(isAlike) && !isSame(event, news.findLast(isAlike));
   });
 }
 
