@@ -108,7 +108,8 @@ export class Counter extends Recipe<WriterContext> {
     const { after = 0, write } = await this.#take("counter-add", (now) => now + amount, options);
     const unread = (cause: unknown): never => {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
-      throw new MeridianError("UNKNOWN", message, { cause });
+      const why = cause instanceof MeridianError ? cause.description : String(cause);
+      throw new MeridianError("UNKNOWN", `${message}: ${why}`, { cause });
     };
     const value = this.#isShared ? await this.#sumAfterUpdate(next).catch(unread) : after;
     if (options.withReceipt !== true) return value;
