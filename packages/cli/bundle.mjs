@@ -150,6 +150,7 @@ async function bundleCommand(build) {
       placesOfSources("require('node:url').pathToFileURL(__filename).href"),
       reflectionProtos(),
       libraryApart(),
+      patternsAsText(),
     ],
   });
   const second = await build({
@@ -179,6 +180,20 @@ function libraryApart() {
     setup({ onResolve }) {
       onResolve({ filter: new RegExp(`^${apart.name}$`) }, () => {
         return { path: `./${apart.file}`, external: true };
+      });
+    },
+  };
+}
+
+/** A regular expression cannot be wrapped, and this library has a whole table of Unicode in one. */
+function patternsAsText() {
+  return {
+    name: "patterns-as-text",
+    setup({ onLoad, esbuild }) {
+      onLoad({ filter: /@peculiar[\\/]x509[\\/].*\.js$/ }, async ({ path }) => {
+        const supported = { "regexp-sticky-and-unicode-flags": false };
+        const { code } = await esbuild.transform(readFileSync(path), { supported });
+        return { contents: code };
       });
     },
   };
