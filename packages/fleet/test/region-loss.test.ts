@@ -152,6 +152,13 @@ test("a zone stops when too few regions are left to acknowledge its writes", () 
   }
 });
 
+test.for([1, "all"] as const)("only the regions in replicate count for acks of %s", (acks) => {
+  const zones = [zone("/orders", "regional", { home: "a", acks, replicate: ["a", "c"] })];
+  expect(repairs({ ...platform, zones }, "c")["/orders"]).toMatch(/lower its --acks/);
+  expect(repairs({ ...platform, zones }, "b")).toEqual({});
+  expect(printedZones({ ...platform, zones }, "a")[0]?.advice).toMatch(/after the move/);
+});
+
 test("a takeover that leaves too few regions for a zone's acks is not the whole repair", () => {
   const adviceFor = (acks: PlacedZone["acks"]) => {
     const asking = [zone("/orders", "regional", { home: "a", acks })];

@@ -123,10 +123,15 @@ export class Survivors {
   lacksAcks(zone: PlacedZone): boolean {
     const { left, lost } = this.holdersOf(zone);
     const writers = left.includes(zone.home) ? [zone.home] : left;
-    const acksFor = (writer: string): number =>
-      left.filter((it) => it !== writer && this.#platform.isCut?.(writer, it) !== true).length;
-    const wanted = zone.acks === "all" ? left.length + lost.length - 1 : zone.acks;
-    return wanted > Math.max(0, ...writers.map(acksFor));
+    const lacks = (writer: string): boolean => {
+      const ackers = ackersAmong([...left, ...lost], zone).filter((it) => it !== writer);
+      const reached = ackers.filter((it) => {
+        return left.includes(it) && this.#platform.isCut?.(writer, it) !== true;
+      });
+      return reached.length < (zone.acks === "all" ? ackers.length : zone.acks);
+    };
+    const successors = ackersAmong(writers, zone);
+    return zone.acks !== 0 && (successors.length > 0 ? successors : writers).every(lacks);
   }
 
   /** Estimates a zone's data loss from the freshest surviving mirror that may hold it. */
@@ -134,7 +139,7 @@ export class Survivors {
     const { left, lost } = this.holdersOf(zone);
     if (left.length === 0) return { kind: "all" };
     // The regions that acknowledged a write may be the ones that are lost too.
-    const othersLost = lost.filter((region) => region !== cluster).length;
+    const othersLost = ackersAmong(lost, zone).filter((region) => region !== cluster).length;
     const isAcknowledged = zone.acks === "all" || zone.acks > othersLost;
     if (zone.consistency !== "strict" && isAcknowledged) return { kind: "none" };
     const ages = left.flatMap((region) => this.#platform.copyAgeMs(cluster, region) ?? []);
@@ -162,6 +167,14 @@ export class Survivors {
   #candidatesAmong(voters: readonly string[]): readonly PlacedNode[] {
     return this.nodes.filter(({ node, role }) => voters.includes(node) && role !== "witness");
   }
+}
+
+/** Only the regions in `replicate` acknowledge a zone's writes. So does a home that is replaced. */
+function ackersAmong(regions: readonly string[], zone: PlacedZone): readonly string[] {
+  const mirrors = [zone.replicate ?? "all"].flat();
+  return regions.filter(
+    (it) => it === zone.home || mirrors.includes("all") || mirrors.includes(it),
+  );
 }
 
 /** A group's voter groups, in the order in which they campaign. */
