@@ -18,7 +18,10 @@ export interface AuditRecord {
   readonly who: readonly string[];
   /** The caller's address, as host:port. */
   readonly from: string;
-  /** What the caller did; "gap" where a crash may have lost records, or "skip" for `skipped`. */
+  /**
+   * What the caller did; "gap" where a crash may have lost records, "skip" for `skipped`, or
+   * "break" where the node has found its first or last records altered or removed.
+   */
   readonly action: string;
   /** Path that the action targets, or "" if it has none. */
   readonly path: string;
@@ -127,7 +130,7 @@ export function verifyRecords(
   const gaps = [...(earlier.gaps ?? [])];
   for (const line of records) {
     const record = parsed(line);
-    const follows = record !== undefined && (count === 0 || record.before === last);
+    const follows = isLinked(record, count === 0 ? undefined : last);
     count += 1;
     if (record?.action === "gap") gaps.push(record.sequence);
     skipped += record?.skipped ?? 0;
@@ -135,6 +138,12 @@ export function verifyRecords(
     last = createHash("sha256").update(line).digest("hex");
   }
   return { count, brokenAt, last, ...lossesOf(gaps, skipped), ...startOf(records, earlier) };
+}
+
+/** `last` is the hash of the previous record, if there is one. */
+function isLinked(record: AuditRecord | undefined, last: string | undefined): boolean {
+  if (record === undefined || record.action === "break") return false;
+  return last === undefined || record.before === last;
 }
 
 function lossesOf(gaps: number[], skipped: number): Pick<AuditCheck, "gaps" | "skipped"> {

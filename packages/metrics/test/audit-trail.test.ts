@@ -205,3 +205,18 @@ test("a file that cannot be read is an error, not an empty part of the trail", a
   await rm(`${file}.1`, { recursive: true });
   expect(await recordsOf(trail)).toHaveLength(1);
 });
+
+test.for([
+  ["its last record altered", (text: string) => text.replace("/c", "/d")],
+  ["its last record removed", (text: string) => text.replace(/.*\n$/, "")],
+  ["its first record removed", (text: string) => text.replace(/.*\n/, "")],
+  ["all records removed", () => ""],
+] as const)("a log with %s is broken, also after a restart", async ([, change]) => {
+  const trail = openTrail();
+  for (const path of ["/a", "/b", "/c"]) trail.record(act(path));
+  expect(verifyRecords(await recordsOf(trail)).brokenAt).toBeUndefined();
+  await writeFile(file, change(await readFile(file, "utf8")));
+  const found = await recordsOf(trail);
+  expect(verifyRecords(found).brokenAt).toBe(4);
+  expect(await recordsOf(openTrail())).toEqual(found);
+});

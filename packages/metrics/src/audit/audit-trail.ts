@@ -59,6 +59,8 @@ export class AuditTrail {
   #waitingLength = 0;
   readonly #backlog = { isFull: false };
   #writing: Promise<void> | undefined;
+  /** The newest record that the file has taken. */
+  #written = { sequence: 0, hash: nothingBefore };
   /** The newest line, if the file has not taken it. With it, a reader sees the broken chain. */
   #unwritten: string | undefined;
   /** The cluster that the latest action has named. */
@@ -85,6 +87,7 @@ export class AuditTrail {
     const { file } = this.#options;
     if (file === undefined || this.#hasBegun) return;
     this.#hasBegun = true;
+    this.#cluster = cluster;
     if (existsSync(openMarkOf(file))) {
       const reason = "records may be missing here: the node crashed, or could not write them all";
       this.#note("gap", reason, cluster);
@@ -140,7 +143,7 @@ export class AuditTrail {
   }
 
   /** Adds a record about the log itself. */
-  #note(action: "gap" | "skip", reason: string, cluster: string): void {
+  #note(action: "gap" | "skip" | "break", reason: string, cluster: string): void {
     this.#add({ who: [], from: "", action, path: "", isRefused: false, reason, cluster, index: 0 });
   }
 
@@ -156,7 +159,7 @@ export class AuditTrail {
   async list({ after, limit, newest }: IAuditRequest): Promise<Encodable<IAuditResponse>> {
     await this.#complete();
     const { node, file } = this.#options;
-    const lines = file === undefined ? this.#held : await this.#linesIn(file);
+    const lines = file === undefined ? this.#held : await this.#checkedLines(file);
     // The first page starts at the first line, even if it is corrupt.
     // A reader is ahead of a trail in memory if that has restarted.
     const isNew = after === 0 || (file === undefined && after > this.#last);
@@ -209,12 +212,14 @@ export class AuditTrail {
   async #write(file: string): Promise<void> {
     while (this.#waiting.length > 0) {
       const lines = this.#waiting.splice(0);
+      const newest = { sequence: this.#last, hash: this.#hash };
       this.#waitingLength = 0;
       this.#backlog.isFull = false;
       try {
         // oxlint-disable-next-line no-await-in-loop -- lines must be written in order
         await this.#append(file, `${lines.join("\n")}\n`);
         this.#unwritten = undefined;
+        this.#written = newest;
       } catch (error) {
         this.#unwritten = lines.at(-1);
         this.#fail(error);
@@ -233,7 +238,22 @@ export class AuditTrail {
     this.#fileBytes += Buffer.byteLength(text);
   }
 
-  async #linesIn(file: string): Promise<readonly string[]> {
+  /** Adds a `break` record if either end has changed, since the chain shows that for neither. */
+  async #checkedLines(file: string): Promise<readonly string[]> {
+    const { sequence, hash } = this.#written;
+    const { lines, hasRotated } = await this.#linesIn(file);
+    const newest = lines.findLast((line) => sequenceOf(line) === sequence);
+    const hasEnd = sequence === 0 || hashOf(newest ?? "") === hash;
+    const hasStart = hasRotated || sequenceOf(lines[0] ?? "") <= 1;
+    if (this.#hasFailed || (hasEnd && hasStart)) return lines;
+    if (hasEnd && lines.some((line) => line.includes('"action":"break"'))) return lines;
+    this.#note("break", "records were altered or removed before this one", this.#cluster);
+    await this.settled();
+    return (await this.#linesIn(file)).lines;
+  }
+
+  /** `hasRotated` tells whether the older file is full, so that it may have replaced another. */
+  async #linesIn(file: string): Promise<{ lines: readonly string[]; hasRotated: boolean }> {
     const read = (path: string) =>
       readFile(path, "utf8").catch((cause: NodeJS.ErrnoException) => {
         if (cause.code === "ENOENT") return "";
@@ -241,7 +261,8 @@ export class AuditTrail {
         throw new MeridianError("CORRUPT", message, { cause });
       });
     const texts = await this.#inTurn(() => Promise.all([olderOf(file), file].map(read)));
-    return [...texts.join("").split("\n"), this.#unwritten ?? ""].filter((line) => line !== "");
+    const lines = [...texts.join("").split("\n"), this.#unwritten ?? ""].filter((it) => it !== "");
+    return { lines, hasRotated: Buffer.byteLength(texts[0] ?? "") > fileBytesMax };
   }
 
   /** Serializes reads and rotations: one between the two files' reads would hide a whole file. */
@@ -263,6 +284,7 @@ export class AuditTrail {
     const line = bytes.subarray(0, end).toString().trimEnd().split("\n").at(-1) ?? "";
     this.#hash = line === "" ? nothingBefore : hashOf(line);
     this.#last = sequenceOf(line);
+    this.#written = { sequence: this.#last, hash: this.#hash };
     if (newest === file) this.#fileBytes = end;
   }
 }
