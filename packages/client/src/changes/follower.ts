@@ -19,6 +19,9 @@ import type { ChannelPool, PooledChannel } from "../connection/channel.ts";
 import { Attempts } from "../connection/attempts.ts";
 import type { Runtime } from "../runtime.ts";
 
+/** The refusals of a stream that a further attempt would only repeat. */
+const finalCodes = new Set(["RESIDENCY_DENIED", "COMPACTED", "UNSUPPORTED", "BAD_PATH"]);
+
 /**
  * The action to take once a stream has opened: read it, restart from the owner's new position, or
  * try another member after a delay.
@@ -278,7 +281,7 @@ export class Follower {
 
   #onClose(connection: Connection, error: Error | undefined): void {
     const known = error instanceof MeridianError ? error : undefined;
-    if (known !== undefined && (isBarring(known.code) || known.code === "RESIDENCY_DENIED"))
+    if (known !== undefined && (isBarring(known.code) || finalCodes.has(known.code)))
       this.#refuse(known);
     else this.#fail(connection, known);
   }

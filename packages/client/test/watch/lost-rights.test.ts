@@ -60,7 +60,8 @@ async function scene() {
       for (const end of watches) end(new MeridianError("PERMISSION_DENIED", "no access rule"));
     },
   };
-  return { fleet, client, other, losses };
+  const refuse = (error: MeridianError): void => void (refusal = error);
+  return { fleet, client, other, losses, refuse };
 }
 
 async function drain(events: AsyncIterable<unknown>): Promise<void> {
@@ -148,3 +149,15 @@ test("a lock stays held through an error of its watch that denies nothing", asyn
   await fleet.runtime.run(3_000);
   expect(held.lost.reason).toMatchObject({ code: "NO_NODE" });
 });
+
+test.each(["COMPACTED", "UNSUPPORTED", "BAD_PATH"] as const)(
+  "a change stream that every node closes with %s ends, and does not fall silent",
+  async (code) => {
+    const { fleet, client, refuse } = await scene();
+    refuse(new MeridianError(code, "refused"));
+    let outcome = "waiting";
+    void codeOf(drain(client.changes({ prefix: path }))).then((found) => (outcome = found));
+    await fleet.runtime.run(3_000);
+    expect(outcome).toBe(code);
+  },
+);
