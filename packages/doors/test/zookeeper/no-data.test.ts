@@ -13,7 +13,7 @@ import {
 } from "../../src/zookeeper/protocol/record.ts";
 import type { Shape } from "../../src/zookeeper/jute/shape.ts";
 import { openZookeeperDoors } from "../support/live-zookeeper.ts";
-import { RawClient, request } from "../support/raw-zookeeper.ts";
+import { bodyOf, RawClient, request } from "../support/raw-zookeeper.ts";
 
 const acl = [{ permissions: 31, scheme: "world", id: "anyone" }];
 
@@ -55,4 +55,15 @@ test("no data and empty data are different things", async () => {
   expect(await read("/marked")).toHaveLength(0);
   client.close();
   await live.close();
+});
+
+test("an ACL with every bit set comes back as it was given", async () => {
+  const client = new RawClient((await openZookeeperDoors()).addresses);
+  await client.greet();
+  const given = { path: "/all", data: undefined, acl: [{ ...acl[0]!, permissions: -1 }], flags: 0 };
+  const made = await client.call(opcode.create, bodyOf(createRequest, given));
+  expect(made?.error).toBe(0);
+  const { body } = (await client.call(opcode.getAcl, bodyOf(pathOnly, given)))!;
+  expect([body.int(), body.int()]).toEqual([1, -1]);
+  client.close();
 });
