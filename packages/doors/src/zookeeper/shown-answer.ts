@@ -24,7 +24,8 @@ export function shownAnswer(
     return { ...answer, reads: { ...reads, parts } };
   }
   if (multi === undefined) return answer;
-  const parts = multi.parts.map((part) => shownAt(differences, part.node?.path ?? "", part));
+  const setAt = (at: number): string => request.multi?.operations?.[at]?.set?.path ?? "";
+  const parts = multi.parts.map((part, at) => shownAt(differences, setAt(at), part));
   return { ...answer, multi: { ...multi, parts } };
 }
 

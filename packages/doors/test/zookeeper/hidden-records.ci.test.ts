@@ -81,3 +81,14 @@ test("an application's znode with the record's name is a child like any other", 
   expect(await seen("/app")).toEqual([["%migration", "one"], 2, 2, 2]);
   expect(await deleteAll("/app/one", "/app")).toEqual([0, errorCode.notEmpty]);
 });
+
+test("the Stat of a multi's setData does not count the records", async () => {
+  await migrate("/jobs");
+  const header = (type: number) =>
+    bodyOf(records.partHeader, { type, isLast: type === opcode.error, error: -1 });
+  const set = bodyOf(records.setDataRequest, { path: "/jobs", data: Buffer.of(), version: -1 });
+  const parts = Buffer.concat([header(opcode.setData), set, header(opcode.error)]);
+  const { body } = await call(opcode.multi, parts);
+  records.partHeader.read(body);
+  expect(records.statOnly.read(body).stat.numChildren).toBe(1);
+});
