@@ -19,7 +19,7 @@ export {
   wasClosedSince,
 } from "./restore-stores.ts";
 export { refuseWiderResidency } from "./restore-zones.ts";
-export { isAuthenticating, refuseProtectedTarget } from "./target-guards.ts";
+export { isAuthenticating, refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;

@@ -1,6 +1,7 @@
+import type { KnownStore } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import type { Snapshot } from "@meridian/connectors";
-import { hasCode } from "@meridian/input";
+import { hasCode, InputError } from "@meridian/input";
 import {
   accountsName,
   isPrivate,
@@ -16,7 +17,7 @@ import {
 
 import { MigrationError } from "./migration-error.ts";
 import type { Omission } from "./omissions.ts";
-import { visibleStores } from "./restore-stores.ts";
+import { isSameStore, visibleStores } from "./restore-stores.ts";
 import { tableOf } from "./restore-zones.ts";
 
 /**
@@ -127,6 +128,46 @@ async function possibleRoots(meridian: Meridian): Promise<readonly string[]> {
     const isOther = consistency === "eventual" || prefix.includes("{");
     return isOther || isWithin(storesPath, prefix) ? [] : prefix;
   });
+}
+
+/** A subtree of a backup, which is restored with plain writes. */
+export interface RestoredPart {
+  readonly path: string;
+  /** The moment that is restored, in Unix milliseconds. */
+  readonly atMs: number;
+  /** The backup's stores, if it names them. */
+  readonly stores: readonly KnownStore[] | undefined;
+}
+
+/**
+ * Guards a restore of some keys of a private store. The servers take its writes for any others.
+ * @throws {InputError} if callers that the store did not admit could read them.
+ */
+export async function refuseOpenedKeys(meridian: Meridian, part: RestoredPart): Promise<void> {
+  const { path, atMs, stores = [] } = part;
+  const isAround = ({ root }: StoreRecord): boolean => isWithin(path, root);
+  const saved = stores.find(isAround);
+  // A root is restored as a store. A caller that may not list stores can write only to its own.
+  const visible = saved?.root === path ? undefined : await visibleStores(meridian);
+  if (visible === undefined) return;
+  const present = visible.find(isAround);
+  if (saved && present && isSameStore(saved, present)) return;
+  const { presentTable } = await import("@meridian/backup");
+  const table = await presentTable(meridian, "eventual");
+  const deleted = table.find((it) => isAround(it) && (it.privateUntilMs ?? 0) >= atMs);
+  const closed = saved && isPrivate(saved) ? saved : deleted;
+  if (closed === undefined || (present && admitsNoMore(present, closed))) return;
+  throw new InputError(
+    `${path} was in the private store ${closed.name}, and would be open to other callers now: ` +
+      "bring the store back with `meridian store create NAME --from LOCATION`",
+  );
+}
+
+/** The record of a deleted store does not tell whom it admitted, so then no store qualifies. */
+function admitsNoMore(present: StoreRecord, old: StoreRecord): boolean {
+  if (!isPrivate(present) || !isPrivate(old)) return false;
+  if (present.ownTls === true) return old.ownTls === true && present.name === old.name;
+  return old.ownTls !== true && (present.allow ?? []).every((it) => old.allow?.includes(it));
 }
 
 async function storeAround(meridian: Meridian, path: string): Promise<StoreRecord | undefined> {

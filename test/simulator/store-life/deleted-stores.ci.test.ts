@@ -1,6 +1,6 @@
 /** What a deleted store leaves to the next one, and how a backup brings one back. */
 import { BackupMoment, createBackup, presentStores } from "@meridian/backup";
-import { StoreRestores } from "@meridian/migrate/restore";
+import { refuseOpenedKeys, StoreRestores } from "@meridian/migrate/restore";
 import { expect, test } from "vitest";
 import { memoryStore } from "../zones/backups.ts";
 import { a, b } from "../zones/staged.ts";
@@ -85,4 +85,35 @@ test("a store that was private at its deletion does not come back open", async (
     [{ path: root, reason: expect.stringMatching(/--allow/) }],
     [],
   ]);
+});
+
+test("some keys of a private store are restored only where they stay private", async () => {
+  const made = await storeStage();
+  const { client, done, run, create, remove } = made;
+  await create("s", { allow: ["team-b"] });
+  const { stat } = await done(client.create(`${root}/key`));
+  const { stores } = await backupOf(made);
+  const verdicts = async () => {
+    await run(1_000);
+    // A backup of a subtree does not name its store.
+    const checks = [stores, undefined].map((named) => {
+      return refuseOpenedKeys(client, { path: `${root}/key`, atMs: stat.ctimeMs, stores: named });
+    });
+    const outcomes = await done(Promise.allSettled(checks));
+    return outcomes.map(
+      (it) => it.status === "fulfilled" || (/private store s/.test(it.reason) && "refused"),
+    );
+  };
+  expect(await verdicts()).toEqual([true, true]);
+  await remove("s", true);
+  expect(await verdicts()).toEqual(["refused", "refused"]);
+  for (const [allow, verdict] of [
+    [[], "refused"],
+    [["team-c"], "refused"],
+    [["team-b"], true],
+  ] as const) {
+    await create("s", { allow: [...allow] });
+    expect((await verdicts())[0]).toBe(verdict);
+    await remove("s", true);
+  }
 });

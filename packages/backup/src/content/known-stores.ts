@@ -75,8 +75,9 @@ export async function presentStores(
 /** The table of stores of a running platform, with what remains of deleted ones. */
 export async function presentTable(
   meridian: Pick<Meridian, "get">,
+  consistency: "strict" | "eventual" = "strict",
 ): Promise<readonly StoreRecord[]> {
-  return tableIn(await textAt(meridian, storesPath, "strict"));
+  return tableIn(await textAt(meridian, storesPath, consistency));
 }
 
 /** All records in the text of a table of stores. */

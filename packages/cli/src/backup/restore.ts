@@ -13,6 +13,7 @@ import {
   subtreeOf,
 } from "@meridian/backup";
 import {
+  refuseOpenedKeys,
   refuseProtectedTarget,
   restoreBackup,
   type RestoredStore,
@@ -70,6 +71,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     const chosen = parts.flatMap((it) => it.chosen);
     // These are plain writes. The servers judge the restore of a whole store.
     await refuseProtectedTarget(meridian, { znodes: chosen.map((node) => node.path) });
+    for (const { part } of parts) await refuseOpenedKeys(meridian, part);
     const lacks = parts.flatMap((it) => it.lacks);
     const hasStores = parts.some(({ stores }) => !stores.isEmpty);
     if (chosen.length <= 1 && !hasStores) refuseFormerStore(backups, path);
@@ -174,7 +176,12 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
     saved.filter(({ root }) => stores.claims(root)),
     present,
   );
-  return { stores, replaceable, chosen, lacks, table: nodes.get(zonesPath) };
+  const part = {
+    path: isWithin(path, manifest.path) ? path : manifest.path,
+    atMs,
+    stores: backup.stores,
+  };
+  return { stores, replaceable, chosen, lacks, part, table: nodes.get(zonesPath) };
 }
 
 /** A deleted store leaves its bare root behind, and restoring that would pass for a success. */
