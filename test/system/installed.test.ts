@@ -93,6 +93,14 @@ test("the package shows its manual, and has every page and picture that a page l
   expect(missing).toEqual([]);
 });
 
+test("no bundle has esbuild's translation of `using`, which is wrong in a loop", () => {
+  const folder = join(scratch.path, "packed/lib/node_modules/meridian/packages/cli/dist/bundle");
+  const texts = ["meridian.cjs", "client.js"].map((name) =>
+    readFileSync(join(folder, name), "utf8"),
+  );
+  expect(texts.map((text) => text.includes("__callDispose"))).toEqual([false, false]);
+});
+
 test("the packed examples need no other package", async () => {
   const examples = join(scratch.path, "packed/lib/node_modules/meridian/deploy/examples");
   const programs = readdirSync(examples).filter((name) => name.endsWith(".mjs"));
