@@ -309,7 +309,8 @@ export class BackupMoment {
     if (this.#limitMs === untilMs && segments.at(-1)?.kind === "snapshot") return coveredMs;
     const end = new Date(coveredMs).toISOString();
     throw this.#refusal(
-      `does not cover that moment: for its last state of store ${name}, give --at ${end}`,
+      "does not cover that moment: try again if its agent still runs, or, for its last state of " +
+        `store ${name}, give --at ${end}`,
     );
   }
 
