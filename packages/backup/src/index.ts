@@ -50,6 +50,7 @@ export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export {
   type Beginning,
   recordBeginning,
+  recordEra,
   recordName,
   recordWriting,
   Restores,

@@ -6,6 +6,7 @@ import type { BackupStore } from "./store/store.ts";
  * all the information.
  */
 const begun = /^restores\/([^/]+)\/(\d+)\.[^/]+\.begun$/;
+const ofEra = /^restores\/([^/]+)\/(\d+)\.(\d+)\.era$/;
 const written = /^restores\/(\d+)\.written$/;
 
 /** A cluster member that starts a new incarnation from a backup. */
@@ -38,12 +39,27 @@ export class Restores {
     return highest;
   }
 
-  /** The highest incarnation up to `limit` that a restore has started for a cluster, or 1. */
-  lastBegun(cluster: string, limit: number): number {
+  /**
+   * The highest incarnation up to `limit` that a restore has started for a cluster, or 1. `era` is
+   * that of the history in question. Restores from two copies of a store begin the same
+   * incarnation, so the record of one must not vouch for the other.
+   */
+  lastBegun(cluster: string, limit: number, era?: number): number {
+    const highest = era !== undefined && this.#isOfOther(cluster, limit, era) ? limit - 1 : limit;
     return this.#names.reduce((most, name) => {
       const [, own, number] = begun.exec(name) ?? [];
-      return own === cluster && Number(number) <= limit ? Math.max(most, Number(number)) : most;
+      return own === cluster && Number(number) <= highest ? Math.max(most, Number(number)) : most;
     }, 1);
+  }
+
+  /** Whether an incarnation was recorded only with other eras, and no operator has confirmed it. */
+  #isOfOther(cluster: string, incarnation: number, era: number): boolean {
+    if (this.#names.includes(confirmationName(cluster, incarnation))) return false;
+    const eras = this.#names.flatMap((name) => {
+      const [, own, number, recorded] = ofEra.exec(name) ?? [];
+      return own === cluster && Number(number) === incarnation ? Number(recorded) : [];
+    });
+    return eras.length > 0 && !eras.includes(era);
   }
 
   /** Number of restores into a running platform since a backup began. */
@@ -73,6 +89,17 @@ export function recordBeginning(
   stage: "preparing" | "begun",
 ): Promise<void> {
   return store.write(recordName(beginning, stage), Buffer.alloc(0));
+}
+
+/** Records the era in which a restored cluster has elected its leader. See `eraOf`. */
+export function recordEra(store: BackupStore, beginning: Beginning, era: number): Promise<void> {
+  const { cluster, incarnation } = beginning;
+  return store.write(`restores/${cluster}/${incarnation}.${era}.era`, Buffer.alloc(0));
+}
+
+/** The name of the file with which an operator confirms that a restore was a real one. */
+export function confirmationName(cluster: string, incarnation: number): string {
+  return recordName({ cluster, node: "operator", incarnation }, "begun");
 }
 
 /** The name of the file that `recordBeginning` writes. */

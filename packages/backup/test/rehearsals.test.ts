@@ -8,6 +8,7 @@ import {
   planPrune,
   readBackups,
   recordBeginning,
+  recordEra,
   storedBackups,
   type Target,
 } from "../src/index.ts";
@@ -80,6 +81,21 @@ test("the record of one restore does not vouch for the next", async () => {
   const store = await locationOf(backup(400, 2), backup(600, 3));
   await record(store, 2);
   await expect(chosen(store)).rejects.toThrow("restores/eu/3.operator.begun");
+});
+
+test("the record of a restore vouches for no rehearsal of its incarnation", async () => {
+  const restoredIn = async (era: number) => {
+    const store = await locationOf(backup(400, 2));
+    const beginning = { cluster: "eu", node: "eu-1", incarnation: 2 };
+    await recordBeginning(store, beginning, "begun");
+    await recordEra(store, beginning, era);
+    return store;
+  };
+  expect(await chosen(await restoredIn(1))).toEqual(["at-400", "at-200"]);
+  const other = await restoredIn(7);
+  await expect(chosen(other)).rejects.toThrow("restores/eu/2.operator.begun");
+  await record(other, 2);
+  expect(await chosen(other)).toEqual(["at-400", "at-200"]);
 });
 
 test("a recovery does not make a rehearsal real", async () => {

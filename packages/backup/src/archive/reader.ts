@@ -70,7 +70,8 @@ function withRecord(manifest: Manifest, restores: Restores): Manifest {
   const cluster = Object.hasOwn(incarnations, region) ? region : globalCluster;
   const incarnation = incarnations[cluster] ?? 1;
   if (running === undefined || path !== "/" || incarnation <= 1) return manifest;
-  return { ...manifest, recordedIncarnation: restores.lastBegun(cluster, incarnation) };
+  const era = running[cluster]?.incarnation === incarnation ? running[cluster].era : undefined;
+  return { ...manifest, recordedIncarnation: restores.lastBegun(cluster, incarnation, era) };
 }
 
 /** Time of a backup's snapshot, which is its earliest restore point. */

@@ -1,4 +1,4 @@
-import { recordName } from "../restores.ts";
+import { confirmationName } from "../restores.ts";
 import { type Fork, historiesOf } from "./histories.ts";
 import { incarnationOf } from "./lineage.ts";
 import { type Described, sourceOf, type Target } from "./spans.ts";
@@ -57,7 +57,7 @@ export function replacementInWords({ manifest, store }: Placed): string {
 function confirmationOf({ manifest, store }: Placed): string {
   const cluster = sourceOf(manifest);
   const incarnation = incarnationOf(manifest, cluster);
-  const file = recordName({ cluster, node: "operator", incarnation }, "begun");
+  const file = confirmationName(cluster, incarnation);
   return (
     `. The restore that began incarnation ${incarnation} of ${cluster} has left no record in ` +
     `${store?.location ?? "the location"}. If it was a real one, create the empty file ${file}`

@@ -7,9 +7,11 @@ import {
   type Beginning,
   type Choice,
   recordBeginning,
+  recordEra,
   recordName,
 } from "@meridian/backup";
 import { diagnose, durationText, OperatorError } from "@meridian/input";
+import { eraOf } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -105,9 +107,7 @@ async function restore(
   const { incarnation } = restoration;
   const stage = config.cluster.length === 1 ? "begun" : "preparing";
   const isWritable = await announce(source, { cluster, node, incarnation }, stage, log);
-  if (isWritable && stage === "preparing") {
-    writeFileSync(join(data, unrecordedFile), String(incarnation), { flush: true });
-  }
+  if (isWritable) writeFileSync(join(data, unrecordedFile), String(incarnation), { flush: true });
   await restoreData(config, place, restoration, log);
   const ms = Math.round(performance.now() - startedMs);
   log.warn({ backup, at, incarnation, ms }, "restored from a backup");
@@ -162,20 +162,26 @@ interface Started {
 }
 
 /**
- * Records the incarnation as used once the cluster has a leader. Until then, members that have yet
- * to be restored must see it as unused.
+ * Records the incarnation as used, and its era, once the cluster has a leader. Until then, members
+ * that have yet to be restored must see it as unused.
  */
 async function recordOnceBegun(config: NodeConfig, started: Started): Promise<void> {
   const { node, request, log, signal } = started;
   const cluster = clusterOf(config);
   const file = join(config.data ?? "", unrecordedFile);
   const rest = (forMs: number) => pause(forMs, undefined, { ref: false });
-  while (!node.hasLeader() && !signal.aborted) await rest(leaderPollMs);
   while (!signal.aborted) {
+    const term = node.leaderTerm();
+    if (term === undefined) {
+      await rest(leaderPollMs);
+      continue;
+    }
     try {
       const incarnation = Number(readFileSync(file, "utf8"));
       const beginning = { cluster, node: config.node, incarnation };
-      await recordBeginning(await request.openStore(cluster), beginning, "begun");
+      const store = await request.openStore(cluster);
+      await recordBeginning(store, beginning, "begun");
+      await recordEra(store, beginning, eraOf(term));
       return rmSync(file, { force: true });
     } catch (error) {
       log.warn(

@@ -38,7 +38,8 @@ export async function startReturning(
   await member.start();
   return {
     failed: member.failed,
-    hasLeader: () => member.hasLeader(),
+    hasLeader: () => member.leaderTerm() !== undefined,
+    leaderTerm: () => member.leaderTerm(),
     isReady: () => member.isReady(),
     retire: (leaving) => member.retire(leaving),
     close: () => member.close(),
@@ -71,8 +72,8 @@ class ReturningMember {
     if (name !== node) this.#turn = this.#takeOver(name).catch(this.#fail);
   }
 
-  hasLeader(): boolean {
-    return this.#node?.hasLeader() === true;
+  leaderTerm(): number | undefined {
+    return this.#node?.leaderTerm();
   }
 
   isReady(): boolean {

@@ -49,8 +49,8 @@ import { startEdge, startMember, type Tier, type TierContext } from "./tier.ts";
 export interface Server {
   /** The member's storage, or undefined for an edge. */
   readonly storage: MemberData["storage"] | undefined;
-  /** Whether the node's cluster has a known leader. */
-  hasLeader(): boolean;
+  /** The Raft term of the known leader, if there is one. */
+  leaderTerm(): number | undefined;
   /** Whether the tier and the doors serve clients. */
   isReady(): boolean;
   /** Marks the node as not serving, and transfers leadership to a node that is not in `leaving`. */
@@ -133,8 +133,8 @@ export async function startServer(
     grpc.setServing(false);
     if (member) await retireMember(member, doors, leaving);
   };
-  const hasLeader = (): boolean => member?.leader !== undefined;
-  return { storage: data?.storage, stop, isReady, hasLeader, retire };
+  const leaderTerm = () => (member?.leader === undefined ? undefined : member.replica.soft.term);
+  return { storage: data?.storage, stop, isReady, leaderTerm, retire };
 }
 
 /** The lead moves at once, but callers are served until a last snapshot is complete. */

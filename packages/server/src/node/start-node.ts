@@ -18,6 +18,8 @@ export interface RunningNode {
   readonly failed: Promise<never>;
   /** Whether the node's cluster has a known leader. */
   hasLeader(): boolean;
+  /** The Raft term of the known leader, if there is one. */
+  leaderTerm(): number | undefined;
   /** Whether the node and its doors serve clients. */
   isReady(): boolean;
   /**
@@ -112,7 +114,8 @@ async function start(
 
   return {
     failed,
-    hasLeader: () => server.hasLeader(),
+    hasLeader: () => server.leaderTerm() !== undefined,
+    leaderTerm: () => server.leaderTerm(),
     isReady: () => server.isReady(),
     retire: (leaving) => restarts.then(() => server.retire(leaving)),
     async close() {
