@@ -368,3 +368,10 @@ test("finalizing is not advised while members of unknown versions are silent", (
     "the upgrade of a is not finalized, and not all members are responding",
   );
 });
+
+test("a silent member is not said to run another version", () => {
+  const a1 = { lacking: ["values"], laggingMembers: ["a3"] };
+  expect(fleetHealth(polledFleet({ silent: ["a3"], said: { a1 } })).findings.at(-1)?.text).toBe(
+    "the upgrade of a is not finalized, and not all members are responding",
+  );
+});

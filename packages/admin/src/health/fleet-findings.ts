@@ -163,8 +163,11 @@ function upgrades({ nodes, clusters }: FleetStatus): readonly Finding[] {
   return Object.keys(clusters).flatMap((name) => {
     const members = nodes.flatMap(({ status }) => (status?.cluster === name ? [status] : []));
     if (members.every(({ lacking }) => lacking.length === 0)) return [];
-    const late = members.flatMap(({ laggingMembers }) => laggingMembers).join(", ");
-    if (late === "" && members.length < (clusters[name]?.members.length ?? 0)) {
+    // A leader also lists a member whose version it does not know.
+    const silent = clusters[name]?.members.flatMap((it) => (it.isReachable ? [] : it.node)) ?? [];
+    const lagging = members.flatMap(({ laggingMembers }) => laggingMembers);
+    const late = lagging.filter((node) => !silent.includes(node)).join(", ");
+    if (late === "" && silent.length > 0) {
       const text = `the upgrade of ${name} is not finalized, and not all members are responding`;
       return [notice("upgrade", name, text)];
     }
