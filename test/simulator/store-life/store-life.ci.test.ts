@@ -255,3 +255,18 @@ test("a home that refuses a store's new record is reported as a fault", async ()
   const { faults } = await set("s", { quotaBytes: 50_000 });
   expect(faults).toContain(`${a}: the store at ${root} has changed meanwhile`);
 });
+
+test("a restore is done only once no region serves strict reads of the old content", async () => {
+  const { stage, client, at, done, run, create, restore } = await storeStage();
+  await create("s", { home: "global", strictReads: "local" });
+  await done(client.create(`${root}/old`));
+  const isSeen = () =>
+    at(c)
+      .exists(`${root}/old`, { consistency: "strict", deadlineMs: 200 })
+      .then(({ exists }) => exists, String);
+  await run(3_000);
+  expect(await done(isSeen())).toBe(true);
+  stage.cut(c, true);
+  await done(restore("s", contentOf(1)));
+  expect(await done(isSeen())).not.toBe(true);
+});

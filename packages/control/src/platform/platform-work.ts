@@ -52,7 +52,7 @@ export class PlatformWork {
     const copies = new MoveCopies(this.#context);
     const swaps = new ResidencySwaps(this.#context);
     const reconciler = new StoreReconciler(this.#context);
-    this.stores = storeHandlers(this.#context, pipeline.writes, reconciler);
+    this.stores = storeHandlers(this.#context, pipeline, reconciler);
     this.stop = inStep(clock, lookPeriodMs, () => {
       if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
       member.tableWriter?.look();

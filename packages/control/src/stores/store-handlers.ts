@@ -1,4 +1,4 @@
-import { type Writes, zoneBackupForTenants } from "@meridian/serving";
+import { type Pipeline, zoneBackupForTenants } from "@meridian/serving";
 import type { Caller, StoreHandlers } from "@meridian/transport";
 import { type Encodable, type IStore, MeridianError } from "@meridian/wire";
 import { isTenant, storesPath, type Tree, type ZoneBackup } from "@meridian/tree";
@@ -13,12 +13,12 @@ import { DesiredStates } from "./desired-states.ts";
 /** The Admin service's methods for stores. */
 export function storeHandlers(
   context: PlatformContext,
-  writes: Writes,
+  pipeline: Pipeline,
   reconciler: StoreReconciler,
 ): StoreHandlers {
   const states = new DesiredStates(context, { isDryRun: false });
   const dryStates = new DesiredStates(context, { isDryRun: true });
-  const home = new StoreHome(context, writes);
+  const home = new StoreHome(context, pipeline);
   const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
   return {
     async list(request, caller) {

@@ -1,4 +1,11 @@
-import { refuseLacking, sleep, type Writes } from "@meridian/serving";
+import {
+  depths,
+  type Pipeline,
+  refuseLacking,
+  type Settlement,
+  sleep,
+  type Writes,
+} from "@meridian/serving";
 import {
   compactionRecords,
   type ContentPart,
@@ -41,8 +48,10 @@ interface Filled extends Pick<ICheckProgress, "root" | "quotaBytes" | "bytes" | 
 export class StoreHome {
   readonly #context: PlatformContext;
   readonly #writes: Writes;
+  readonly #settlement: Settlement;
 
-  constructor(context: PlatformContext, writes: Writes) {
+  constructor(context: PlatformContext, { writes, settlement }: Pipeline) {
+    this.#settlement = settlement;
     this.#context = context;
     this.#writes = writes;
   }
@@ -56,6 +65,8 @@ export class StoreHome {
     if (action === "advance") await this.#advance(record, id);
     const { stores } = this.#context.member.tree;
     const { progress, nodeCount: nodesLeft } = stores.incoming.get(root) ?? {};
+    // A region with local strict reads may serve the old content until its lease ends.
+    if (progress?.phase === "done") await this.#settlement.wait([[root, depths.subtree]]);
     return { parts: progress?.parts, phase: progress?.phase, nodesLeft };
   }
 
