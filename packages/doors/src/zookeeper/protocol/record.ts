@@ -102,12 +102,13 @@ export interface Access {
   readonly id: string;
 }
 
-/** An ACL entry. The permission bits are 1 read, 2 write, 4 create, 8 delete and 16 admin. */
 /** A bit mask, which is signed on ZooKeeper's wire and unsigned in the tree. */
 const mask: Shape<number> = {
   read: (from) => from.int() >>> 0,
   write: (to, value) => to.int(value | 0),
 };
+
+/** An ACL entry. The permission bits are 1 read, 2 write, 4 create, 8 delete and 16 admin. */
 const access: Shape<Access> = record({ permissions: mask, scheme: text, id: text });
 
 interface PathOnly {
