@@ -29,6 +29,7 @@ export const abilities = [
   "bounded-sums",
   "branches",
   "conflicts",
+  "copied-counters",
   "groups",
   "growth",
   "growth-refusals",

@@ -20,6 +20,7 @@ export function applyCommand(state: State, index: number, term: number, command:
   }
   state.appliedIndex = index;
   state.dropsInSteps = command.dropsInSteps === true;
+  state.copiesCounters = command.copiesCounters === true;
   try {
     if (command.decided === undefined) return applyAttached(state, index, term, command);
     return applyDecided(state, index, term, command, command.decided);

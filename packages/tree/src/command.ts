@@ -78,6 +78,11 @@ export interface Command {
    */
   readonly dropsInSteps?: boolean;
   /**
+   * For a part of a copy: whether it replaces a node that lags only in its sequence counter. A
+   * puller sets it if every member has `copied-counters`. Defaults to false.
+   */
+  readonly copiesCounters?: boolean;
+  /**
    * Whether access control lists match the client's IPv6 address as a number, and so by network.
    * Releases without the `ipv6-lists` ability match only its text. Encoding for the log sets this.
    * Defaults to false.

@@ -151,6 +151,8 @@ export class State {
   /** See `DroppingState`. */
   leftovers: readonly string[] = [];
   dropsInSteps = false;
+  /** See `Command.copiesCounters`; as of the command that is being applied. */
+  copiesCounters = false;
 
   constructor(
     limits: Partial<TreeLimits>,

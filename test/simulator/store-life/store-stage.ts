@@ -2,7 +2,7 @@ import { type SendingOptions, sendContent, type StoreContent } from "@meridian/a
 import { servicesAt } from "@meridian/doors/harness";
 import { sleep } from "@meridian/serving";
 import { hasDoors } from "@meridian/tree";
-import type { Part } from "@meridian/replica/harness";
+import type { GroupPlan, Part } from "@meridian/replica/harness";
 import { portInUse } from "@meridian/transport";
 import type { IRestoreStoreResponse, IStore, IStoresResponse } from "@meridian/wire";
 import { a, b, staged } from "../zones/staged.ts";
@@ -37,8 +37,11 @@ export function withDoors(part: Part): Part {
 }
 
 /** The smallest platform, and an operator of its stores. */
-export async function storeStage(wrap: (part: Part) => Part = withDoors) {
-  const made = await staged(undefined, { wrap });
+export async function storeStage(
+  wrap: (part: Part) => Part = withDoors,
+  groups: readonly GroupPlan[] = [],
+) {
+  const made = await staged(undefined, { wrap, groups });
   const { stage, done } = made;
   const channel = stage.scene.network.openChannel("operator", stage.group(b).names[0]!);
   const send = <T = IStore>(method: Parameters<typeof channel.admin>[0], request: object) =>

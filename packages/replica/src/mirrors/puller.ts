@@ -23,11 +23,11 @@ import {
 import {
   Command,
   type IBookmark,
-  type IChange,
   type IRangePart,
   type ISeedRemote,
   type ITransaction,
 } from "@meridian/wire";
+import { hasAuthors, type PulledCommand, rulesFor, withoutNull } from "./pulled-commands.ts";
 import { RangeRequests } from "./range-requests.ts";
 import { splitAtRewrites } from "./rewritten-keys.ts";
 import type { Replica } from "../replica.ts";
@@ -483,7 +483,7 @@ export class Puller {
   }
 
   #propose(
-    operation: Parameters<typeof Command.encode>[0],
+    operation: PulledCommand,
     to: number,
     costBytes: number,
   ): boolean {
@@ -496,8 +496,9 @@ export class Puller {
     if (costBytes > 0 && this.#options.isExhausted?.() === true)
       return this.#drop("a member of this region is out of disk space or memory");
     const timeMs = Math.floor(clock.wallMs());
+    const rules = rulesFor(operation, lacking());
     const logIndex = replica.proposeBytes(
-      Command.encode({ timeMs, tracksConflicts, ...operation }),
+      Command.encode({ timeMs, tracksConflicts, ...rules, ...operation }),
     );
     if (logIndex === undefined) {
       // The leader was deposed or has too much uncommitted data. Resume from here after a pause.
@@ -523,18 +524,4 @@ export class Puller {
   #producerAgeMs(ages: readonly { readonly origin: string; readonly ageMs: number }[]): number {
     return ages.find((age) => age.origin === this.#options.origin)?.ageMs ?? Infinity;
   }
-}
-
-/**
- * Whether the changes contain merged state that members running earlier releases would partly lose.
- */
-function hasAuthors({ applyRemote, seedRemote }: Parameters<typeof Command.encode>[0]): boolean {
-  const changes =
-    seedRemote?.nodes ?? applyRemote?.transactions?.flatMap((each) => each.changes ?? []);
-  return changes?.some(({ merged }) => (merged?.authors?.length ?? 0) > 0) === true;
-}
-
-/** Rewrites changes for members that do not support null data. */
-function withoutNull(changes: readonly IChange[]): readonly IChange[] {
-  return changes.map((change) => (change.isNull ? { ...change, isNull: false } : change));
 }

@@ -123,7 +123,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const identified = identity === undefined ? called : { ...called, identity };
   const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
   const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
-  const command = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
+  const stepped = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
+  const command = message.copiesCounters ? { ...stepped, copiesCounters: true } : stepped;
   return withEarlierRules(command, message);
 }
 

@@ -27,6 +27,11 @@ export function impliedSequence(stat: Pick<Stat, "cversion" | "numChildren">): n
   return Math.ceil((stat.cversion + stat.numChildren) / 2);
 }
 
+/** The next sequence number of a change's node. */
+export function sequenceIn({ stat, sequenceOffset = 0 }: Change): number {
+  return impliedSequence(stat) + sequenceOffset;
+}
+
 /** Returns a change that tells a mirror its node's next sequence number. */
 export function withSequence(change: Change, nextSequence: number): Change {
   const sequenceOffset = nextSequence - impliedSequence(change.stat);

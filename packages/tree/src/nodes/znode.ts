@@ -2,7 +2,7 @@ import { nullData, type ReplicatedValue } from "@meridian/merge";
 import type { Change, Stamp } from "../change.ts";
 import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
-import { impliedSequence, withSequence } from "./sequence-numbers.ts";
+import { impliedSequence, sequenceIn, withSequence } from "./sequence-numbers.ts";
 import type { SortedNodes } from "./siblings.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "./stat.ts";
 import { readStored, type StoredValue, withStored } from "./stored-value.ts";
@@ -476,10 +476,9 @@ export class Znode {
     this.mtimeMs = stat.mtimeMs;
     this.version = stat.version;
     this.cversion = stat.cversion;
-    const implied = impliedSequence(stat);
     this.nextSequence = isExact
-      ? implied + (change.sequenceOffset ?? 0)
-      : Math.max(this.nextSequence, implied);
+      ? sequenceIn(change)
+      : Math.max(this.nextSequence, impliedSequence(stat));
   }
 
   /** A change that carries the node's current state. */

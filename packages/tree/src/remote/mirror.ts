@@ -15,6 +15,7 @@ import { skipsStay } from "../earlier/unseen-stays.ts";
 import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
+import { sequenceIn } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
@@ -126,7 +127,7 @@ export function* differencesOf(state: State, seed: SeedRemote): Generator<[Share
       const isKnown = state.eventual.hasMerged(change, state.zones.ownership(change.path).zone);
       if (!isKnown || (seed.replaces === true && isAnother)) yield ["merged", change];
     } else if (rule === "mirror" && change.kind !== "deleted") {
-      if (node === undefined || !isAlready(node, lasting(state, change)))
+      if (node === undefined || !isAlready(state, node, lasting(state, change)))
         yield ["mirrored", change];
     }
   }
@@ -167,7 +168,7 @@ export function placeChange(state: State, draft: Draft, change: Change): Znode |
   const node = state.nodes.get(change.path);
   if (node !== undefined) {
     const wanted = lasting(state, change);
-    if (!isAlready(node, wanted)) draft.take(node, arrived(state, draft, wanted, node));
+    if (!isAlready(state, node, wanted)) draft.take(node, arrived(state, draft, wanted, node));
     return undefined;
   }
   implyParents(state, draft, change.path);
@@ -293,7 +294,7 @@ function implyParents(state: State, draft: Draft, path: string): void {
 }
 
 /** Whether a node already has the state that a change carries. */
-function isAlready(node: Znode, change: Change): boolean {
+function isAlready(state: State, node: Znode, change: Change): boolean {
   const { data, stat } = change;
   return (
     node.mzxid === stat.mzxid &&
@@ -304,9 +305,18 @@ function isAlready(node: Znode, change: Change): boolean {
     node.ctimeMs === stat.ctimeMs &&
     node.mtimeMs === stat.mtimeMs &&
     hasAlready(node, change) &&
+    !lagsInCounter(state, node, change) &&
     node.dataLength === data.byteLength &&
     node.data.every((byte, place) => byte === data[place])
   );
+}
+
+/**
+ * Whether a node would issue sequence numbers that its origin has issued. A Stat need not show
+ * that: a store's root keeps its counter when it is restored to a state without children.
+ */
+function lagsInCounter({ copiesCounters, nodes }: State, node: Znode, change: Change): boolean {
+  return copiesCounters && nodes.isExact && node.nextSequence < sequenceIn(change);
 }
 
 function isSameFormer(one: Znode["former"], other: Znode["former"]): boolean {

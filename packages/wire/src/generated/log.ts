@@ -336,6 +336,8 @@ export interface ICommand {
   readonly dropsInSteps: boolean;
   /** Access control lists match the issuer's IPv6 address as a number, and not only as text. */
   readonly parsesIpv6: boolean;
+  /** For a copy of another cluster or of a range: a node is taken if only its sequence counter lags. */
+  readonly copiesCounters: boolean;
   /** A create with `parents` needs the permission to create below its nearest existing ancestor. */
   readonly guardsAncestors: boolean;
   /** Creates a node. */
@@ -453,6 +455,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.parsesIpv6 !== undefined && m.parsesIpv6 !== false) {
     w.bool(608, m.parsesIpv6);
+  }
+  if (m.copiesCounters !== undefined && m.copiesCounters !== false) {
+    w.bool(1216, m.copiesCounters);
   }
   if (m.guardsAncestors !== undefined && m.guardsAncestors !== false) {
     w.bool(1208, m.guardsAncestors);
@@ -618,6 +623,7 @@ export function readCommand(r: Reader): ICommand {
   let tracksParentsValue = false;
   let dropsInStepsValue = false;
   let parsesIpv6Value = false;
+  let copiesCountersValue = false;
   let guardsAncestorsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -669,6 +675,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 608:
         parsesIpv6Value = r.uint32() !== 0;
+        break;
+      case 1216:
+        copiesCountersValue = r.uint32() !== 0;
         break;
       case 1208:
         guardsAncestorsValue = r.uint32() !== 0;
@@ -807,6 +816,7 @@ export function readCommand(r: Reader): ICommand {
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
       parsesIpv6: parsesIpv6Value,
+      copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
@@ -828,6 +838,7 @@ export function readCommand(r: Reader): ICommand {
       tracksParents: tracksParentsValue,
       dropsInSteps: dropsInStepsValue,
       parsesIpv6: parsesIpv6Value,
+      copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
@@ -862,6 +873,7 @@ export function readCommand(r: Reader): ICommand {
     tracksParents: tracksParentsValue,
     dropsInSteps: dropsInStepsValue,
     parsesIpv6: parsesIpv6Value,
+    copiesCounters: copiesCountersValue,
     guardsAncestors: guardsAncestorsValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,

@@ -2705,6 +2705,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 tracksParents: { type: "bool", id: 68, protoName: "tracks_parents" },
                 dropsInSteps: { type: "bool", id: 71, protoName: "drops_in_steps" },
                 parsesIpv6: { type: "bool", id: 76, protoName: "parses_ipv6" },
+                copiesCounters: { type: "bool", id: 152, protoName: "copies_counters" },
                 guardsAncestors: { type: "bool", id: 151, protoName: "guards_ancestors" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },

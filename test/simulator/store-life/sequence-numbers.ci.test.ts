@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { storeStage } from "../simulator/store-life/store-stage.ts";
-import { b } from "../simulator/zones/staged.ts";
-import { expectKnownIssue } from "./known-issue.ts";
+import { b } from "../zones/staged.ts";
+import { storeStage } from "./store-stage.ts";
 
 const root = "/stores/s";
 
@@ -24,9 +23,5 @@ async function numberAfterRestore(moves: boolean): Promise<number> {
 
 test("a restored store's sequence numbers go on at its next home", async () => {
   expect(await numberAfterRestore(false)).toBe(5);
-  const found = await numberAfterRestore(true);
-  expectKnownIssue("An emptied store can repeat sequence numbers after a move", found, {
-    right: 5,
-    wrong: 0,
-  });
+  expect(await numberAfterRestore(true)).toBe(5);
 });
