@@ -87,6 +87,11 @@ export class StoreRestores {
     return false;
   }
 
+  /** Whether `claims` has met a node of a store at or below a path. */
+  hasMet(path: string): boolean {
+    return [...this.#met].some(({ root }) => isWithin(root, path));
+  }
+
   /** Restores the stores in turn. A store that fails does not stop the others. */
   async run(meridian: Meridian, options: RunOptions): Promise<RestoredStores> {
     const stores: RestoredStore[] = [];

@@ -137,6 +137,8 @@ export interface RestoredPart {
   readonly atMs: number;
   /** The backup's stores, if it names them. */
   readonly stores: readonly KnownStore[] | undefined;
+  /** Whether the restore would write a znode of the backup below a path. */
+  readonly writesBelow: (path: string) => boolean;
 }
 
 /**
@@ -144,23 +146,46 @@ export interface RestoredPart {
  * @throws {InputError} if callers that the store did not admit could read them.
  */
 export async function refuseOpenedKeys(meridian: Meridian, part: RestoredPart): Promise<void> {
-  const { path, atMs, stores = [] } = part;
-  const isAround = ({ root }: StoreRecord): boolean => isWithin(path, root);
-  const saved = stores.find(isAround);
-  // A root is restored as a store. A caller that may not list stores can write only to its own.
-  const visible = saved?.root === path ? undefined : await visibleStores(meridian);
+  const { path, atMs, stores = [], writesBelow } = part;
+  // A caller that may not list stores can write only to its own.
+  const visible = await visibleStores(meridian);
   if (visible === undefined) return;
-  const present = visible.find(isAround);
-  if (saved && present && isSameStore(saved, present)) return;
   const { presentTable } = await import("@meridian/backup");
   const table = await presentTable(meridian, "eventual");
-  const deleted = table.find((it) => isAround(it) && (it.privateUntilMs ?? 0) >= atMs);
-  const closed = saved && isPrivate(saved) ? saved : deleted;
-  if (closed === undefined || (present && admitsNoMore(present, closed))) return;
+  const deleted = table.filter(({ privateUntilMs = 0 }) => privateUntilMs >= atMs);
+  // The backup of a subtree may have the keys of a store that it does not name.
+  const unnamed = deleted.filter(({ root }) => {
+    return isWithin(root, path) && !stores.some((it) => it.root === root) && writesBelow(root);
+  });
+  const closed = unnamed[0] ?? closedAround(path, { stores, visible, deleted });
+  if (closed === undefined) return;
+  const where = isWithin(path, closed.root) ? path : closed.root;
+  const others = where === path ? "" : ", and restore the paths beside it with --path";
   throw new InputError(
-    `${path} was in the private store ${closed.name}, and would be open to other callers now: ` +
-      "bring the store back with `meridian store create NAME --from LOCATION`",
+    `${where} was in the private store ${closed.name}, and would be open to other callers now: ` +
+      `bring the store back with \`meridian store create NAME --from LOCATION\`${others}`,
   );
+}
+
+/** The stores of the backup, those of the platform, and the private ones deleted in between. */
+interface StoresThenAndNow {
+  readonly stores: readonly KnownStore[];
+  readonly visible: readonly KnownStore[];
+  readonly deleted: readonly StoreRecord[];
+}
+
+/** The private store that a path was in, unless the store that it is in now keeps it private. */
+function closedAround(
+  path: string,
+  { stores, visible, deleted }: StoresThenAndNow,
+): StoreRecord | undefined {
+  const isAround = ({ root }: StoreRecord): boolean => isWithin(path, root);
+  const saved = stores.find(isAround);
+  const present = visible.find(isAround);
+  // A root is restored as a store.
+  if (saved && (saved.root === path || (present && isSameStore(saved, present)))) return undefined;
+  const closed = saved && isPrivate(saved) ? saved : deleted.find(isAround);
+  return closed && present && admitsNoMore(present, closed) ? undefined : closed;
 }
 
 /** The record of a deleted store does not tell whom it admitted, so then no store qualifies. */

@@ -97,7 +97,8 @@ test("some keys of a private store are restored only where they stay private", a
     await run(1_000);
     // A backup of a subtree does not name its store.
     const checks = [stores, undefined].map((named) => {
-      return refuseOpenedKeys(client, { path: `${root}/key`, atMs: stat.ctimeMs, stores: named });
+      const part = { path: `${root}/key`, atMs: stat.ctimeMs, writesBelow: () => true };
+      return refuseOpenedKeys(client, { ...part, stores: named });
     });
     const outcomes = await done(Promise.allSettled(checks));
     return outcomes.map(
@@ -116,4 +117,31 @@ test("some keys of a private store are restored only where they stay private", a
     expect((await verdicts())[0]).toBe(verdict);
     await remove("s", true);
   }
+});
+
+test("a subtree is not restored with the keys of an unnamed private store", async () => {
+  const made = await storeStage();
+  const { client, done, run, create, remove } = made;
+  await create("s", { allow: ["team-b"] });
+  const { stat } = await done(client.create(`${root}/key`));
+  const saved = await backupOf(made);
+  const check = (stores: typeof saved.stores, hasKeys = true, atMs = stat.ctimeMs) => {
+    const writesBelow = (path: string) => hasKeys && path === root;
+    return done(refuseOpenedKeys(client, { path: "/stores", atMs, stores, writesBelow }));
+  };
+  await check(undefined);
+  await remove("s", true);
+  await run(1_000);
+  for (const stores of [undefined, []])
+    await expect(check(stores)).rejects.toThrow(`${root} was in the private store s`);
+  await check(saved.stores);
+  await check([], false);
+  await check([], true, stat.ctimeMs + 3_600_000);
+
+  await create("s", { allow: ["team-c"] });
+  await run(1_000);
+  const restores = new StoreRestores(saved, await done(presentStores(client)), "/stores");
+  expect([restores.hasMet(root), restores.claims(`${root}/key`)]).toEqual([false, true]);
+  expect([restores.hasMet(root), restores.hasMet("/stores/t")]).toEqual([true, false]);
+  await expect(check(undefined)).rejects.toThrow("private store s");
 });

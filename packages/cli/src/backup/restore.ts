@@ -180,6 +180,8 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
     path: isWithin(path, manifest.path) ? path : manifest.path,
     atMs,
     stores: backup.stores,
+    writesBelow: (root: string): boolean =>
+      stores.hasMet(root) || chosen.some((it) => it.path !== root && isWithin(it.path, root)),
   };
   return { stores, replaceable, chosen, lacks, part, table: nodes.get(zonesPath) };
 }
