@@ -47,7 +47,7 @@ export async function restart(
     output,
     async (platform) => {
       const goesOn = `${target} is still starting; check its progress with \`meridian status\``;
-      const timer = setTimeout(() => note(goesOn), noticeDelayMs);
+      const timer = setTimeout(() => note(`waiting for ${target} to start`), noticeDelayMs);
       try {
         return await platform.restart({ target }, { deadlineMs });
       } catch (error) {
