@@ -74,7 +74,8 @@ export interface Command {
   readonly hasMirroredParents?: boolean;
   /**
    * For a command that brings a zone table: whether it may leave a moved store's nodes for `reap`
-   * commands to drop. The codec sets it if every member has `stepped-drops`. Defaults to false.
+   * commands to drop. The codec or a puller sets it if every member has `stepped-drops`. Defaults
+   * to false.
    */
   readonly dropsInSteps?: boolean;
   /**

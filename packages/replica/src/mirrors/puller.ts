@@ -482,11 +482,7 @@ export class Puller {
     replica.traced?.arrived(this.#unapplied.at(-1)?.logIndex ?? 0, traces);
   }
 
-  #propose(
-    operation: PulledCommand,
-    to: number,
-    costBytes: number,
-  ): boolean {
+  #propose(operation: PulledCommand, to: number, costBytes: number): boolean {
     const { replica, clock, lacking } = this.#options;
     if (operation.large === true && lacking().has("sizes"))
       return this.#drop("a path is too long for members of an earlier release: upgrade them");
