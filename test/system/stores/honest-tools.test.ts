@@ -48,9 +48,13 @@ test("without the region, the score is partial and a watch that never began fail
 
 test("without a quorum, tables and backups say that they may be outdated", async () => {
   await platform.stop("quorum");
-  await until("c has no leader", 30_000, async () => {
-    return (await stderrOf("zones")).includes("may be outdated") || undefined;
-  });
+  // Either node may answer a command, and the region vouches for its mirror until that is stale.
+  for (const node of platform.endpoints) {
+    await until(`${node} doubts its tables`, 30_000, async () => {
+      const warning = await stderrOf("zones", "--endpoints", node);
+      return warning.includes("may be outdated") || undefined;
+    });
+  }
   await until("the region is back", 30_000, () => platform.must("put", "/regions/a/x", "1"));
   for (const words of [["topology"], ["group", "ls"], ["quota", "ls"]])
     expect(await stderrOf(...words)).toContain("may be outdated");
