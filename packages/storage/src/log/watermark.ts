@@ -96,11 +96,34 @@ export const watermarkFile = "watermark";
  * is intact.
  */
 export async function readWatermark(files: Files): Promise<Mark | undefined> {
+  const marks = await readSlots(files);
+  return marks && newestOf(marks);
+}
+
+/**
+ * Like `readWatermark`, for an open storage with no write in flight. Only damage explains a bad
+ * slot there, and the next power failure can tear the others.
+ * @throws {StorageError} CORRUPT unless all slots are intact.
+ */
+export async function verifyWatermark(files: Files): Promise<Mark | undefined> {
+  const marks = await readSlots(files);
+  if (marks === undefined) return undefined;
+  const slot = marks.indexOf(undefined);
+  if (slot === -1) return newestOf(marks);
+  throw new StorageError("CORRUPT", `slot ${slot} of ${watermarkFile} does not match its checksum`);
+}
+
+async function readSlots(files: Files): Promise<readonly (Mark | undefined)[] | undefined> {
   const data = await files.read(watermarkFile);
   if (data === undefined) return undefined;
+  return Array.from({ length: slots + anchors }, (_, slot) => {
+    return decodeSlot(data.subarray(slot * slotDistanceBytes));
+  });
+}
+
+function newestOf(marks: readonly (Mark | undefined)[]): Mark {
   let newest: Mark | undefined;
-  for (let slot = 0; slot < slots + anchors; slot++) {
-    const mark = decodeSlot(data.subarray(slot * slotDistanceBytes));
+  for (const mark of marks) {
     if (mark !== undefined && mark.sequence > (newest?.sequence ?? 0)) newest = mark;
   }
   if (newest !== undefined) return newest;

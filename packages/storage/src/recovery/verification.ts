@@ -1,7 +1,7 @@
 import type { ConfigurationCodec } from "@meridian/consensus";
 import { acquaintancesKey, snapshotKey } from "../keys.ts";
 import type { StoredLog } from "../log/stored-log.ts";
-import { readWatermark, watermarkFile } from "../log/watermark.ts";
+import { verifyWatermark, watermarkFile } from "../log/watermark.ts";
 import type { Files, Table } from "../medium.ts";
 import { acquaintancesFile } from "../member/acquaintances.ts";
 import { readChecked } from "../member/checked-lines.ts";
@@ -38,7 +38,7 @@ export async function verifyState(files: Files, table: Table, written: Written):
     compare(name, stored && stored.revision === member.revision);
   }
   compare(acquaintancesFile, (await files.read(acquaintancesFile))?.equals(births));
-  const mark = await readWatermark(files);
+  const mark = await verifyWatermark(files);
   compare(watermarkFile, mark && mark.sequence === state.sequence);
   checkIdentity(table, member);
   compare("the table's record of other members", table.get(acquaintancesKey)?.equals(births));

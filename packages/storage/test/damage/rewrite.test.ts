@@ -23,9 +23,9 @@ const options = { create: true, largeBytesMin: 1_000 };
 const damages: Readonly<Record<string, (path: string) => Promise<void>>> = {
   async flipped(path) {
     const data = await readFile(path);
-    // Each of the watermark's slots is a spare for the others.
-    const places = path.endsWith("watermark") ? [8, 4_104, 8_200, 12_296] : [data.length >> 1];
-    for (const at of places) data[at] = (data[at] as number) ^ 4;
+    // The middle of the watermark is a slot that no recent write has used.
+    const at = data.length >> 1;
+    data[at] = (data[at] as number) ^ 4;
     await writeFile(path, data, { flag: "r+" });
   },
   truncated: (path) => truncate(path, 5),
@@ -76,6 +76,15 @@ test.each(cases)("$kind $how: found, and rewritten from memory", async ({ patter
   );
   expect((await readdir(directory)).filter((name) => name.startsWith("log"))).toEqual(["log"]);
   expect(await using(directory, content)).toEqual(expected);
+});
+
+test("a watermark that has lost its anchors is found before a power cut needs them", async () => {
+  const directory = await filled();
+  await using(directory, async (storage) => {
+    await truncate(join(directory, "watermark"), 6_000);
+    await storage.write(append(21, 25));
+    expect(await damageOf(storage)).toBe("slot 2 of watermark does not match its checksum");
+  });
 });
 
 test("a damaged page of the history is found and dropped", async () => {
