@@ -30,6 +30,13 @@ test("a file is an input whatever its name, and even if git ignores it", async (
   expect(await checkout.test([])).toMatchObject({ status: 1 });
 });
 
+test("a result is stored although npx has set the mode of the command", async () => {
+  const checkout = planted(`test("a", () => fs.chmodSync("packages/cli/bin/meridian.js", 0o644));`);
+  checkout.write("packages/cli/bin/meridian.js", "\n");
+  expect(await checkout.test([])).toMatchObject({ status: 0, ran: [file] });
+  expect(await checkout.test([])).toMatchObject({ status: 0, ran: [] });
+});
+
 test("every way to read what is not hashed fails, and a named folder is hashed", async () => {
   const reads = {
     stream: "fs.createReadStream(page).toArray()",

@@ -37,10 +37,15 @@ for (const [file, paths] of reads) {
     result.outcomes.push({ file, test: "", kind: "wrong", reason });
   }
 }
+
+/** When a file last changed. Each call of `npx meridian` sets the mode of the command anew. */
+function changedAtMs(path) {
+  const stat = statSync(path, { throwIfNoEntry: false });
+  return (path === "packages/cli/bin/meridian.js" ? stat?.mtimeMs : stat?.ctimeMs) ?? Infinity;
+}
+
 // The inputs were built and hashed when the gate started. The result may be of a later version.
-const changed = [...inputs].find((path) => {
-  return (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? Infinity) > Number(startedMs);
-});
+const changed = [...inputs].find((path) => changedAtMs(path) > Number(startedMs));
 const isRemembered = changed === undefined && !result.outcomes.some(isFailure);
 if (isRemembered) writeFileSync(`${stemOf(target)}.json`, JSON.stringify(result));
 await gate.report({ ...result, changed, entry });
