@@ -1,5 +1,5 @@
 module meridian.bench/wan
 
-go 1.26.0
+go 1.27.0
 
 tool meridian.bench/wan

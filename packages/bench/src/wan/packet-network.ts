@@ -149,7 +149,7 @@ export function whyNoPacketNetwork(): string | undefined {
   if (!succeeds("unshare", "--net", "ip", "tuntap", "add", "mode", "tun")) {
     return "needs network namespaces and /dev/net/tun: run as root, or in a privileged container";
   }
-  return succeeds("go", "version") ? undefined : "needs Go 1.26: see https://go.dev/doc/install";
+  return succeeds("go", "version") ? undefined : "needs Go 1.27: see https://go.dev/doc/install";
 }
 
 /** Returns the router's path in Go's build cache. Go builds it only if its sources have changed. */
@@ -159,7 +159,7 @@ export async function builtRouter(): Promise<string> {
     const { stdout } = await promisify(execFile)("go", ["tool", "-n", "wan"], options);
     return stdout.trim();
   } catch (cause) {
-    throw new Error(`cannot build the router, which needs Go 1.26: ${String(cause)}`, { cause });
+    throw new Error(`cannot build the router, which needs Go 1.27: ${String(cause)}`, { cause });
   }
 }
 

@@ -11,7 +11,7 @@ from .causality import Seen
 from .connection import FOREVER, TICK, Connection, Tls, stopwatch
 from .errors import BadArgumentsError, ClosedError, LockedError, SessionExpiredError
 from .nodes import Level, Nodes
-from .session import Held, S, Session
+from .session import Held, Session
 from .v1 import coordination_pb2 as pb
 from .v1.recipes_pb2 import LeaderRequest, LockRequest
 from .watch import Watch
@@ -68,7 +68,7 @@ class Client(Nodes):
             thread.join(self._connection.timeout + 1)
         self._connection.close()
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -158,7 +158,9 @@ class Client(Nodes):
                 if (now := self.leader(path)) != known:
                     yield (known := now)
 
-    def _open(self, kind: type[S], path: str, within: float, check: Callable[[], None]) -> S:
+    def _open[S: Session](
+        self, kind: type[S], path: str, within: float, check: Callable[[], None]
+    ) -> S:
         session = kind(self._connection, self._sessions.discard)
         session._open(path, self._session_timeout, min(within, self._connection.timeout), check)
         # In this order, either `close` finds the session or this call finds the flag.

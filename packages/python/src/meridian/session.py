@@ -5,15 +5,13 @@ import logging
 import os
 import threading
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Self
 
 from .connection import FOREVER, PATIENCE, Connection, doze, milliseconds, stopwatch
 from .errors import ClosedError, LockedError, MeridianError, SessionExpiredError
 from .nodes import Nodes, Op
 from .v1 import recipes_pb2 as pb
 from .v1.coordination_pb2 import CallOptions, MultiOperation
-
-S = TypeVar("S", bound="Session")
 
 
 class Loss:
@@ -53,7 +51,7 @@ class Loss:
 class Session(Nodes):
     """Owns ephemeral znodes, and renews itself until it is closed or `lost`. Thread-safe."""
 
-    def __init__(self, connection: Connection, on_closed: Callable[["Session"], None]) -> None:
+    def __init__(self, connection: Connection, on_closed: Callable[[Session], None]) -> None:
         self._connection, self._on_closed = connection, on_closed
         self._closing, self._is_closed = threading.RLock(), False
         # A strict call needs no causal token, and must not fail for one of an abandoned history.
@@ -74,7 +72,7 @@ class Session(Nodes):
         with contextlib.suppress(ClosedError):
             self.ensure()
 
-    def __enter__(self: S) -> S:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: object, *_: object) -> None:

@@ -5,7 +5,7 @@ import warnings
 
 from meridian.v1 import recipes_pb2 as meridian_dot_v1_dot_recipes__pb2
 
-GRPC_GENERATED_VERSION = '1.85.1'
+GRPC_GENERATED_VERSION = '1.86.1'
 GRPC_VERSION = grpc.__version__
 _version_not_supported = False
 
