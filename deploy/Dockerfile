@@ -1,6 +1,6 @@
 # The container image for the `meridian` command. `npm run image` builds it as meridian:VERSION.
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund
@@ -9,6 +9,8 @@ RUN npm pack --pack-destination /tmp \
   && mkdir /opt/meridian \
   && tar --extract --file /tmp/meridian-*.tgz --directory /opt/meridian \
     --strip-components 1 --no-same-owner
+# Node needs this library, which Debian's slim image lacks.
+RUN cp --dereference /usr/lib/*/libatomic.so.1 /opt
 
 # Use the build stage's base, so that Node finds its libraries, but without npm and the headers.
 FROM debian:bookworm-slim
@@ -17,6 +19,7 @@ RUN groupadd --gid 10001 meridian \
   && useradd --uid 10001 --gid 10001 --create-home --shell /usr/sbin/nologin meridian \
   && install --directory --owner 10001 --group 10001 /var/lib/meridian
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
+COPY --from=build /opt/libatomic.so.1 /usr/lib/libatomic.so.1
 COPY --from=build /opt/meridian /opt/meridian
 COPY deploy/entry-point.sh /usr/local/bin/meridian
 # The IDs are numeric, because Kubernetes cannot check `runAsNonRoot` against a name.
