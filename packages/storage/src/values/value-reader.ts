@@ -91,12 +91,14 @@ export class ValueFileReader {
   }
 
   #cache(value: FiledValue, data: Uint8Array): void {
-    this.#cached.set(value, data);
-    this.#cachedBytes += data.buffer.byteLength;
-    for (const [oldest, { buffer }] of this.#cached) {
+    // A slice of Node.js's pool would keep up to 64 KiB alive.
+    const isOwn = data.byteLength === data.buffer.byteLength;
+    this.#cached.set(value, isOwn ? data : Buffer.from(new Uint8Array(data).buffer));
+    this.#cachedBytes += data.byteLength;
+    for (const [oldest, { byteLength }] of this.#cached) {
       if (this.#cachedBytes <= cachedBytesMax) return;
       this.#cached.delete(oldest);
-      this.#cachedBytes -= buffer.byteLength;
+      this.#cachedBytes -= byteLength;
     }
   }
 }

@@ -117,6 +117,18 @@ test("a start reads no value, and the check that follows finds a damaged one", a
   expect([storage.values.loss, keeper.read()]).toEqual([undefined, ["a"]]);
 });
 
+test("a cached value keeps no pool of Node.js alive", async () => {
+  const keeper = await Keeper.open(new MemoryDisk());
+  const values = Array.from({ length: 20 }, (_, at) => keeper.put(`v${at}`));
+  await keeper.save();
+  for (let round = 0; round < 2; round += 1) for (const value of values) value.read();
+  for (const [at, value] of values.entries()) {
+    expect(value.read()).toBe(value.read());
+    expect(value.read()).toEqual(dataOf(`v${at}`));
+    expect(value.read().buffer.byteLength).toBe(value.byteLength);
+  }
+});
+
 test("on a full disk values stay readable, and are written once there is room", async () => {
   const disk = new MemoryDisk();
   const keeper = await Keeper.open(disk);
