@@ -1,11 +1,11 @@
 import { growthOf, isOverBudget } from "../baseline/budget.ts";
-import { type Counter, counters, exactCounters } from "./counter.ts";
+import { type Counter, counters, exactCounters, poolBytes } from "./counter.ts";
 import type { Measured } from "./worker.ts";
 
 /** One in a hundred operations: a heartbeat may fall just inside a count, or just outside. */
 const resolution = 0.01;
 /** Memory is allocated in chunks, so a total can vary this much with where the last one began. */
-const pieceBytes = 2 * Buffer.poolSize;
+const pieceBytes = 2 * poolBytes;
 const memory = new Set<Counter>(["heapBytes", "bufferBytes"]);
 
 /** What a comparison needs of a measurement. */

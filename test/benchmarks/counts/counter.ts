@@ -18,6 +18,12 @@ export const counters = [
   "bufferBytes",
 ] as const;
 
+/**
+ * The size of Node's buffer pool during a count, which is the resolution of `bufferBytes`. Node 26
+ * has 64 KiB, which is too coarse to show one more copy of a small command.
+ */
+export const poolBytes: number = 8 * 1024;
+
 /** The name of a counter. */
 export type Counter = (typeof counters)[number];
 

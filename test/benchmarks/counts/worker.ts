@@ -5,7 +5,7 @@
 import { untilFileWorkEnds } from "../file-work.ts";
 import { stopTime } from "../still-time.ts";
 import { type Case, cases, warmedUp } from "./cases.ts";
-import { counters, type Counts } from "./counter.ts";
+import { counters, type Counts, poolBytes } from "./counter.ts";
 import { Meters } from "./meters.ts";
 
 /** The average cost per operation of one workload. */
@@ -31,6 +31,7 @@ async function measured(workload: Case): Promise<Measured> {
   };
 }
 
+Buffer.poolSize = poolBytes;
 await untilFileWorkEnds();
 // Real sockets have real timers, which would fire during their own workload or a later one.
 stopTime();
