@@ -8,6 +8,8 @@ import {
   STATUS_DETAILS_KEY,
 } from "@meridian/wire";
 
+import { channelOptions, credentialsFor } from "../regions/generic-client.ts";
+
 /** A method of `Admin`. */
 export type MethodName = keyof typeof AdminService;
 
@@ -35,16 +37,9 @@ export async function outcomeOf(
   onMessage: (bytes: Buffer) => unknown = () => undefined,
 ): Promise<Outcome> {
   const { path, request } = AdminService[name] as Method<object, object>;
-  const pem = (text: string | Buffer | undefined) =>
-    text === undefined ? null : Buffer.from(text);
-  const credentials = grpc.credentials.createSsl(
-    pem(tls.authority),
-    pem(tls.key),
-    pem(tls.certificate),
-  );
+  const credentials = credentialsFor(address, tls.authority, tls.key, tls.certificate);
   const key = `${address} ${bearer} ${String(tls.certificate)}`;
-  const client =
-    clients.get(key) ?? new grpc.Client(address, credentials, { "grpc.enable_http_proxy": 0 });
+  const client = clients.get(key) ?? new grpc.Client(address, credentials, channelOptions);
   clients.set(key, client);
   const metadata = new grpc.Metadata();
   if (bearer !== undefined) metadata.set("authorization", `Bearer ${bearer}`);

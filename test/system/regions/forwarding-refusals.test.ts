@@ -2,7 +2,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import grpc from "@grpc/grpc-js";
 import { createAuthority, issueCertificate } from "@meridian/security";
 import { expect, test } from "vitest";
 
@@ -10,7 +9,7 @@ import { Server, type Surroundings } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
-import { codeOf, GenericClient } from "./generic-client.ts";
+import { codeOf, credentialsFor, GenericClient } from "./generic-client.ts";
 
 /** Starts the only voter of a region, in a platform of regions with these addresses. */
 function start(
@@ -110,8 +109,8 @@ async function authorityIn(scratch: Scratch) {
     },
     async caller(address: string, role: "admin" | "client"): Promise<GenericClient> {
       const { certificate, key } = await issue("b", role, "caller");
-      const files = [root.certificate, key, certificate].map((text) => Buffer.from(text));
-      return new GenericClient(address, grpc.credentials.createSsl(...files));
+      const credentials = credentialsFor(address, root.certificate, key, certificate);
+      return new GenericClient(address, credentials);
     },
   };
 }

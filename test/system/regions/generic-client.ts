@@ -1,5 +1,6 @@
 /** A client made of the `.proto` files and a gRPC library alone, as other languages have it. */
 import { join } from "node:path";
+import { checkServerIdentity } from "node:tls";
 
 import grpc, { type ClientReadableStream, type ServiceError } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
@@ -51,12 +52,33 @@ export function codeOf(error: unknown): string {
   return (Buffer.isBuffer(details) && decodeStatusDetails(details)?.code) || `gRPC ${code}`;
 }
 
+/**
+ * Channel options for a node's IP address. grpc-js would send it as the TLS server name, which
+ * Node 26 refuses.
+ */
+export const channelOptions: grpc.ChannelOptions = {
+  "grpc.enable_http_proxy": 0,
+  "grpc.ssl_target_name_override": "node",
+};
+
+/** Credentials for `channelOptions`, which still check the node's certificate for its address. */
+export function credentialsFor(
+  address: string,
+  ...[authority, key, certificate]: readonly (string | Buffer | undefined)[]
+): grpc.ChannelCredentials {
+  const pem = (text?: string | Buffer) => (text === undefined ? null : Buffer.from(text));
+  const host = address.slice(0, address.lastIndexOf(":"));
+  return grpc.credentials.createSsl(pem(authority), pem(key), pem(certificate), {
+    checkServerIdentity: (_, presented) => checkServerIdentity(host, presented),
+  });
+}
+
 /** Calls the Coordination service of one node. */
 export class GenericClient implements Disposable {
   readonly #stub: Stub;
 
   constructor(address: string, credentials = grpc.credentials.createInsecure()) {
-    const settings = { "grpc.enable_http_proxy": 0, "grpc.use_local_subchannel_pool": 1 };
+    const settings = { ...channelOptions, "grpc.use_local_subchannel_pool": 1 };
     this.#stub = new Stub(address, credentials, settings) as Stub;
   }
 
