@@ -4,6 +4,7 @@ export { askZookeeper, stateOf as zookeeperStateOf } from "./peers/four-letter-w
 export { PeerServer } from "./peers/peer-server.ts";
 export {
   java,
+  javac,
   missingOfZookeeper,
   zookeeperClassPath,
   zookeeperInstallation,

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { java, zookeeperClassPath } from "@meridian/bench";
+import { java, javac, zookeeperClassPath } from "@meridian/bench";
 import type { TestContext } from "vitest";
 
 import { claimPorts, type Scratch } from "../../system/support/scratch.ts";
@@ -37,7 +37,7 @@ export async function compile(context: TestContext, { path }: Scratch): Promise<
   const jars = [...readFileSync(list, "utf8").trim().split(":"), ...zookeeperClassPath.split(":")];
   const classPath = [compiled, ...jars].join(":");
   const source = join(import.meta.dirname, "test-runner.java");
-  await run("javac", ["-proc:none", "-cp", classPath, "-d", compiled, source]);
+  await run(javac, ["-proc:none", "-cp", classPath, "-d", compiled, source]);
   return { classPath, files: [source, ...jars] };
 }
 
