@@ -126,7 +126,8 @@ class Run {
   async #loseLease(system: MemoryBackend, session: number): Promise<void> {
     const { scene, tree, outcome, clientOf, killLeader } = this.#region;
     const [holder, path] = [await clientOf(session), `${root}/lock`];
-    must((await outcome(holder.create(path, "", CreateMode.EPHEMERAL))) === "", () => "no lock");
+    const create = { path, mode: CreateMode.EPHEMERAL, parents: true };
+    must((await outcome(holder.write({ create }))) === "", () => "no lock");
     await this.#region.level();
     const how = this.#pick(["watched", "disconnected", "without a leader"]);
     system.setAway(how === "disconnected");

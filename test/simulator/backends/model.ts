@@ -33,12 +33,16 @@ export class Model {
     const path = `${root}/${name}`;
     for (let tries = 0; tries < 20; tries += 1) {
       if (!client.isOpen) await client.open((await group.led()).place.node);
+      // The import has made the root a container, which is deleted after its last key.
       const put = (data: string) =>
-        tree().stat(path) ? client.set(path, data) : client.create(path, data);
+        tree().stat(path)
+          ? client.set(path, data)
+          : client.write({ create: { path, data: Buffer.from(data), parents: true } });
       const write =
         value === undefined ? client.write({ delete: { path, version: -1 } }) : put(value);
       const code = await outcome(write);
       if (code === "" || (code === "NO_NODE" && !value)) return this.expect(path, value);
+      this.#trace.event(`a write of ${path} is refused with ${code}`);
       await scene.run(200);
     }
     must(false, () => `${path} cannot be written`);
