@@ -111,6 +111,33 @@ describe.each<Loss>(["killed", "silent"])("when its region is %s", (loss) => {
     expect(textIn("eu-west", "/shared/n/us-west")).toBeUndefined();
   });
 
+  test("an addition returns its own count, although its region stops taking writes", async () => {
+    const { fleet, client, until, lose, restore, detach, writeOn } = await scene();
+    lose("us-west", loss);
+    expect(await writeOn()).toBe("eu-west");
+    restore("us-west");
+    detach("us-west", "eu-west");
+    fleet.latencyMs = 30;
+    // Additions are under way at each of their steps when us-west is found to be back.
+    const sums: Promise<number | string>[] = [];
+    for (let number = 0; number < 100; number += 1) {
+      const sum = client.counter(`/shared/n${number}`).add(2);
+      sums.push(sum.catch(({ message }: Error) => message));
+      await fleet.runtime.run(20);
+    }
+    expect(new Set(await until(Promise.all(sums)))).toEqual(new Set([2]));
+  });
+
+  test("an addition returns the sum, although its region is lost before that is read", async () => {
+    const { fleet, client, until, lose, detach, textIn } = await scene();
+    detach("eu-west", "us-west");
+    const sum = client.counter("/shared/n").add(2);
+    while (textIn("us-west", "/shared/n/us-west") !== "2") await fleet.runtime.run(0.5);
+    await fleet.runtime.run(fleet.latencyMs + 0.5);
+    lose("us-west", loss);
+    expect(await until(sum)).toBe(2);
+  });
+
   test("a set and a map go on", async () => {
     const { client, until, lose, detach } = await scene();
     const [set, map] = [client.replicatedSet("/shared/s"), client.replicatedMap("/shared/m")];

@@ -16,6 +16,8 @@ export type CounterStep = (value: number) => number | undefined;
 
 /** The result of a counter update. */
 export interface Stepped {
+  /** The znode that has the count: the counter's own, or a region's child of it. */
+  readonly path: string;
   /** The value before the update. */
   readonly before: number;
   /** The value after the update, or undefined if it was unchanged. */
@@ -214,7 +216,7 @@ export class CounterWriter {
     // While a write is in doubt, its updates stay together: a retry must write the same value.
     const isInDoubt = attempts.length > 0;
     if (!isInDoubt) batch.requests = batch.requests.filter(isOpen);
-    const { value, outcomes } = walk(batch.requests, base.state.value);
+    const { value, outcomes } = walk(batch.requests, base);
     // Skip an update only if the value is known to be current, never based on a stale one.
     if (value === undefined) return isKnown ? undefined : outcomes;
     attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
@@ -297,15 +299,15 @@ function isOpen({ pending }: Request): boolean {
 /** Applies all updates in order. The value is undefined if none of them changes it. */
 function walk(
   requests: readonly Request[],
-  from: number,
+  { place: { path }, state }: Base,
 ): { readonly value: number | undefined; readonly outcomes: Outcomes } {
-  let before = from;
+  let before = state.value;
   let isChanged = false;
   const outcomeOf = ({ step }: Request): Stepped | MeridianError => {
     const after = step(before);
-    if (after === undefined) return { before, after };
+    if (after === undefined) return { path, before, after };
     if (!Number.isSafeInteger(after)) return tooLarge(before);
-    const stepped = { before, after };
+    const stepped = { path, before, after };
     before = after;
     isChanged = true;
     return stepped;

@@ -105,13 +105,15 @@ export class Counter extends Recipe<WriterContext> {
       );
     }
     const next = sharedDeadline(this.context.runtime, options);
-    const { after = 0, write } = await this.#take("counter-add", (now) => now + amount, options);
+    const step: CounterStep = (now) => now + amount;
+    const { path, after = 0, write } = await this.#take("counter-add", step, options);
     const unread = (cause: unknown): never => {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
       const why = cause instanceof MeridianError ? cause.description : String(cause);
       throw new MeridianError("UNKNOWN", `${message}: ${why}`, { cause });
     };
-    const value = this.#isShared ? await this.#sumAfterUpdate(next).catch(unread) : after;
+    const others = path === this.path ? 0 : await this.#sumBeside(path, next).catch(unread);
+    const value = after + others;
     if (options.withReceipt !== true) return value;
     return Object.assign(updateOf(this.context, this.path, write), { value });
   }
@@ -185,22 +187,31 @@ export class Counter extends Recipe<WriterContext> {
     return await line.take({ use, step, isPatient: limit.isPatient }, limit.signal);
   }
 
-  async #sumAfterUpdate(bounds: () => ReadOptions): Promise<number> {
+  /**
+   * Sums the counts of all regions but the one at `own`. That one is known from the update, which
+   * the region that takes the client's writes by now may not have received.
+   */
+  async #sumBeside(own: string, bounds: () => ReadOptions, isRetry = false): Promise<number> {
+    const { router } = this.context;
+    const pinned = router.pinOf(this.path);
+    const options = { ...bounds(), consistency: "regional" } as const;
     try {
-      const pinned = this.context.router.pinOf(this.path);
-      return await this.#sum({ ...bounds(), consistency: "regional", ...ownHistoryOf(pinned) });
+      return await this.#sum({ ...options, ...ownHistoryOf(pinned) }, own);
     } catch (error) {
-      // The region has just gained or lost the zone. The token makes another show the update.
+      const isReplaced = hasCode(error, "REGION_UNAVAILABLE") && router.pinOf(this.path) !== pinned;
+      if (isReplaced && !isRetry) return await this.#sumBeside(own, bounds, true);
+      // The region has just gained or lost the zone.
       if (!hasCode(error, "STALE", "MOVED")) throw error;
-      return await this.#sum({ ...bounds(), consistency: "regional" });
+      return await this.#sum({ ...bounds(), consistency: "regional" }, own);
     }
   }
 
-  async #sum(options: ReadOptions & Pinned): Promise<number> {
+  async #sum(options: ReadOptions & Pinned, omitted?: string): Promise<number> {
     try {
       const list = await this.client.children(this.path, { ...options, withData: true });
       return readable(this.path, list).reduce((sum, { name, data }) => {
         const path = `${this.path}/${name}`;
+        if (path === omitted) return sum;
         return sum + CounterState.decode(path, textOf(path, data ?? new Uint8Array(0))).value;
       }, 0);
     } catch (error) {
