@@ -12,12 +12,13 @@ import {
   hasProcessTable,
   killNow,
   processorMs,
-  residentBytes,
+  proportionalBytes,
   type RunningProcess,
 } from "../support/process-table.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
-const memoryBytesMax = 1.8e9;
+/** For all processes together, with each page that they share counted once. */
+const memoryBytesMax = 1.4e9;
 /** These bounds find a process that spins. The count "at rest" guards what idling takes. */
 const restShareMax = 1.5;
 const processRestShareMax = 0.5;
@@ -57,9 +58,9 @@ test("npm start serves, rests cheaply and leaves nothing after SIGINT", async (c
   for (const [path, data] of Object.entries(written)) await client.create(path, data);
   const shares = await restingShares(platform);
   const share = sum(shares);
-  const bytes = residentBytes(platform.processes());
+  const bytes = proportionalBytes(platform.processes());
   printFigure("at rest", `${(share * 100).toFixed(1)} %`);
-  printFigure("memory (promised: 1.8 GB)", `${(bytes / 1e9).toFixed(2)} GB`);
+  printFigure("memory", `${(bytes / 1e9).toFixed(2)} GB`);
   const { elapsedMs } = await timed(() => platform.stop("SIGINT"));
   printFigure("SIGINT until the end", seconds(elapsedMs));
   await holdsNothing(platform);
