@@ -111,6 +111,20 @@ describe.each<Loss>(["killed", "silent"])("when its region is %s", (loss) => {
     expect(textIn("eu-west", "/shared/n/us-west")).toBeUndefined();
   });
 
+  test("a set and a map go on", async () => {
+    const { client, until, lose, detach } = await scene();
+    const [set, map] = [client.replicatedSet("/shared/s"), client.replicatedMap("/shared/m")];
+    detach("eu-west", "us-west");
+    await until(set.add("lost"));
+    lose("us-west", loss);
+    await until(Promise.all([set.add("x"), map.set("k", 1)]));
+    expect(await until(codeOf(set.delete("lost", { deadlineMs: 5_000 })))).not.toBe("none");
+    client.forget("us-west");
+    expect([await until(set.values()), await until(map.get("k"))]).toEqual([["x"], 1]);
+  });
+});
+
+describe.each<Loss>(["killed", "silent"])("a counter whose region is %s", (loss) => {
   test("an addition returns its own count, although its region stops taking writes", async () => {
     const { fleet, client, until, lose, restore, detach, writeOn } = await scene();
     lose("us-west", loss);
@@ -136,18 +150,6 @@ describe.each<Loss>(["killed", "silent"])("when its region is %s", (loss) => {
     await fleet.runtime.run(fleet.latencyMs + 0.5);
     lose("us-west", loss);
     expect(await until(sum)).toBe(2);
-  });
-
-  test("a set and a map go on", async () => {
-    const { client, until, lose, detach } = await scene();
-    const [set, map] = [client.replicatedSet("/shared/s"), client.replicatedMap("/shared/m")];
-    detach("eu-west", "us-west");
-    await until(set.add("lost"));
-    lose("us-west", loss);
-    await until(Promise.all([set.add("x"), map.set("k", 1)]));
-    expect(await until(codeOf(set.delete("lost", { deadlineMs: 5_000 })))).not.toBe("none");
-    client.forget("us-west");
-    expect([await until(set.values()), await until(map.get("k"))]).toEqual([["x"], 1]);
   });
 });
 
