@@ -18,7 +18,7 @@ import {
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 /** For all processes together, with each page that they share counted once. */
-const memoryBytesMax = 1.4e9;
+const memoryBytesMax = 1.22e9;
 /** These bounds find a process that spins. The count "at rest" guards what idling takes. */
 const restShareMax = 1.5;
 const processRestShareMax = 0.5;
