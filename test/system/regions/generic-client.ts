@@ -4,6 +4,7 @@ import { checkServerIdentity } from "node:tls";
 
 import grpc, { type ClientReadableStream, type ServiceError } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
+import { parseAddress } from "@meridian/input";
 import { decodeStatusDetails, STATUS_DETAILS_KEY } from "@meridian/wire";
 
 import { root } from "../support/program.ts";
@@ -67,7 +68,7 @@ export function credentialsFor(
   ...[authority, key, certificate]: readonly (string | Buffer | undefined)[]
 ): grpc.ChannelCredentials {
   const pem = (text?: string | Buffer) => (text === undefined ? null : Buffer.from(text));
-  const host = address.slice(0, address.lastIndexOf(":"));
+  const { host } = parseAddress(address);
   return grpc.credentials.createSsl(pem(authority), pem(key), pem(certificate), {
     checkServerIdentity: (_, presented) => checkServerIdentity(host, presented),
   });
