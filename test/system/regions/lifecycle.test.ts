@@ -1,6 +1,8 @@
 /** Tests starting, idling, stopping and restarting on the same data. */
 import { createServer, type Server } from "node:net";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -19,6 +21,11 @@ import { claimPorts, Scratch } from "../support/scratch.ts";
 
 /** For all processes together, with each page that they share counted once. */
 const memoryBytesMax = 1.22e9;
+/**
+ * A process without cached code parses the whole program, and the allocator keeps the parser's
+ * memory. This is V8's `peak_malloced_memory` in such a process.
+ */
+const parserBytes = 20e6;
 /** These bounds find a process that spins. The count "at rest" guards what idling takes. */
 const restShareMax = 1.5;
 const processRestShareMax = 0.5;
@@ -50,24 +57,35 @@ afterAll(async () => {
   await scratch[Symbol.asyncDispose]();
 });
 
-test("npm start serves, rests cheaply and leaves nothing after SIGINT", async (context) => {
-  context.skip(!hasProcessTable, "needs /proc");
-  await using platform = await Platform.start(scratch, { byNpm: true });
-  printFigure("npm start until it serves", seconds(platform.readyMs));
-  const client = await platform.connect("eu-west");
-  for (const [path, data] of Object.entries(written)) await client.create(path, data);
-  const shares = await restingShares(platform);
-  const share = sum(shares);
-  const bytes = proportionalBytes(platform.processes());
-  printFigure("at rest", `${(share * 100).toFixed(1)} %`);
-  printFigure("memory", `${(bytes / 1e9).toFixed(2)} GB`);
-  const { elapsedMs } = await timed(() => platform.stop("SIGINT"));
-  printFigure("SIGINT until the end", seconds(elapsedMs));
-  await holdsNothing(platform);
-  expect(bytes).toBeLessThan(memoryBytesMax);
-  expect(share).toBeLessThan(restShareMax);
-  expect(Math.max(...shares)).toBeLessThan(processRestShareMax);
-});
+// The user's cache of compiled code is empty or not, depending on which release ran last. So both
+// starts share a cache of their own, which the first one fills as it exits.
+test.for([
+  { code: "no cached code", extraBytes: parserBytes },
+  { code: "cached code", extraBytes: 0 },
+])(
+  "npm start with $code serves, rests cheaply and leaves nothing after SIGINT",
+  async ({ extraBytes }, context) => {
+    context.skip(!hasProcessTable, "needs /proc");
+    const cache = join(scratch.path, "cache");
+    rmSync(join(scratch.path, "platform"), { recursive: true, force: true });
+    await using platform = await Platform.start(scratch, { byNpm: true, cache });
+    printFigure("npm start until it serves", seconds(platform.readyMs));
+    const client = await platform.connect("eu-west");
+    for (const [path, data] of Object.entries(written)) await client.create(path, data);
+    const shares = await restingShares(platform);
+    const share = sum(shares);
+    const processes = platform.processes();
+    const bytes = proportionalBytes(processes);
+    printFigure("at rest", `${(share * 100).toFixed(1)} %`);
+    printFigure("memory", `${(bytes / 1e9).toFixed(2)} GB`);
+    const { elapsedMs } = await timed(() => platform.stop("SIGINT"));
+    printFigure("SIGINT until the end", seconds(elapsedMs));
+    await holdsNothing(platform);
+    expect(bytes).toBeLessThan(memoryBytesMax + processes.length * extraBytes);
+    expect(share).toBeLessThan(restShareMax);
+    expect(Math.max(...shares)).toBeLessThan(processRestShareMax);
+  },
+);
 
 test("a second start has the same data, and works around a port that is taken", async () => {
   const basePort = await claimPorts("platform");

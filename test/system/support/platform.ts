@@ -23,6 +23,8 @@ export interface PlatformOptions {
   readonly basePort?: number;
   /** Whether to start with `npm start`, as a new user would. Default: the built command. */
   readonly byNpm?: boolean;
+  /** The folder in which the processes cache their compiled code. Default: the user's. */
+  readonly cache?: string;
   /** Whether to use TLS certificates. */
   readonly isSecure?: boolean;
 }
@@ -126,7 +128,11 @@ export class Platform implements AsyncDisposable {
     const startedMs = performance.now();
     const child = spawn(command ?? "", words, {
       cwd: root,
-      env: { ...cleanEnvironment(), PATH: options.searchPath ?? process.env["PATH"] },
+      env: {
+        ...cleanEnvironment(),
+        PATH: options.searchPath ?? process.env["PATH"],
+        ...(options.cache !== undefined && { XDG_CACHE_HOME: options.cache }),
+      },
       stdio: ["ignore", "pipe", "pipe"],
     });
     const platform = new Platform(data, child);
