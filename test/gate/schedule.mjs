@@ -1,5 +1,5 @@
 /** Lets as many targets (`targets.mjs`) run at once as the machine can bear. */
-import { availableParallelism, cpus } from "node:os";
+import { availableParallelism, cpus, getPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Processes that a core can keep in time for their heartbeats, even when all start together. */
@@ -74,9 +74,14 @@ export class Scheduler {
   }
 }
 
-/** Cores that this process may not use are taken to be idle, and are left out. */
+/**
+ * Cores that this process may not use are taken to be idle, and are left out. Work at a low
+ * priority, such as the simulator's fresh seeds, yields to a target. So its time counts as idle,
+ * unless the targets have a low priority too.
+ */
 async function measureIdleCores() {
-  const idle = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const spare = getPriority() > 0 ? (times) => times.idle : (times) => times.idle + times.nice;
+  const idle = () => cpus().reduce((sum, { times }) => sum + spare(times), 0);
   const before = idle();
   await sleep(idleMs);
   return (idle() - before) / idleMs - (cpus().length - availableParallelism());
