@@ -14,6 +14,7 @@ import { Pipelines } from "./connection/pipelines.ts";
 import { isCutOff } from "./connection/cut-off.ts";
 import { LostRegions } from "./connection/lost-regions.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
+import { ZoneAnnouncements } from "./connection/zone-announcements.ts";
 import { checkOptions } from "./option-check.ts";
 import { optionNames } from "./option-names.ts";
 import {
@@ -71,10 +72,15 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
     throw error;
   }
   const health = new LostRegions(pool.view);
-  const sharedChannels = new SharedChannels({ pool, topology });
   const suspensions = new Suspensions(runtime);
-  const parts = { runtime, suspensions, pool, topology, health, sharedChannels };
-  return assemble(options, parts, seen);
+  const links = { runtime, suspensions, pool, topology };
+  const limits = { ...DEFAULT_LIMITS, ...options.limits };
+  const announcements = new ZoneAnnouncements(
+    pipelineContextOf(links, limits, new PositionMap()),
+    topology,
+  );
+  const sharedChannels = new SharedChannels({ pool, topology, announcements });
+  return assemble(options, { ...links, health, sharedChannels }, seen);
 }
 
 /** What a client has seen. */
@@ -87,11 +93,15 @@ function seenIn(text: string): Seen {
   return seen;
 }
 
-interface Parts {
+/** What every stream of a client and its siblings needs. */
+interface Links {
   readonly runtime: Runtime;
   readonly suspensions: Suspensions;
   readonly pool: ChannelPool;
   readonly topology: TopologySource;
+}
+
+interface Parts extends Links {
   readonly health: LostRegions;
   readonly sharedChannels: SharedChannels;
 }
@@ -170,30 +180,44 @@ function limitsOf(options: ConnectOptions): ConnectionLimits {
   return { ...DEFAULT_LIMITS, sessionTimeoutMs: Math.ceil(sessionTimeoutMs), ...options.limits };
 }
 
-function contextOf(
-  options: ConnectOptions,
-  parts: Parts & Seen,
-  listeners: Set<(event: SessionEvent) => void>,
-): ClientContext {
-  const { runtime, suspensions, pool, topology, health, token, marks } = parts;
-  const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
-    options;
-  const refreshTopology = (): Promise<void> => topology.refresh();
-  const limits = limitsOf(options);
-  const pipelineContext: PipelineContext = {
+/** The context of pipelines whose sessions and announcements nothing else listens to. */
+function pipelineContextOf(
+  { runtime, suspensions, pool, topology }: Links,
+  limits: ConnectionLimits,
+  token: PositionMap,
+): PipelineContext {
+  return {
     runtime,
     suspensions,
     pool,
     token,
     limits,
     region: topology.region,
-    refreshTopology,
-    onZones: (version, address) => {
-      void topology.reach(version, address);
-      router.retryHeld();
-    },
+    refreshTopology: () => topology.refresh(),
+    onZones: (version, address) => void topology.reach(version, address),
     zonesVersion: () => topology.zonesVersion,
     isCutOff: () => isCutOff(pool, topology.directory, runtime.nowMs()),
+    onSession: () => undefined,
+  };
+}
+
+function contextOf(
+  options: ConnectOptions,
+  parts: Parts & Seen,
+  listeners: Set<(event: SessionEvent) => void>,
+): ClientContext {
+  const { runtime, topology, health, token, marks } = parts;
+  const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
+    options;
+  const refreshTopology = (): Promise<void> => topology.refresh();
+  const limits = limitsOf(options);
+  const plain = pipelineContextOf(parts, limits, token);
+  const pipelineContext: PipelineContext = {
+    ...plain,
+    onZones: (version, address) => {
+      plain.onZones(version, address);
+      router.retryHeld();
+    },
     onSession: (cluster, state, sessionId) => {
       for (const listener of listeners) {
         try {

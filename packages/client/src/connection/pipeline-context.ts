@@ -34,6 +34,8 @@ export interface PipelineOptions {
   readonly moved?: ClusterSession;
   /** Whether to reconnect to the leader once it is known. */
   readonly followsLeader: boolean;
+  /** Whether to reconnect even without a session, a watch or a request. */
+  readonly isKept?: boolean;
   /** Error code to report when no node is reachable. */
   readonly unavailable: "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE";
   /** Returns the currently known nodes to connect to, in order of preference. */

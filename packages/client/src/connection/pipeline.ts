@@ -208,7 +208,7 @@ export class ClientPipeline {
     return this.#context.runtime.nowMs() - Math.max(this.#workedAtMs, this.#busySinceMs);
   }
 
-  /** Connects without a request, to keep a session alive. */
+  /** Connects without a request, to keep a session alive or to hear announcements. */
   attach(): void {
     this.#connector.attach();
   }
@@ -369,7 +369,7 @@ export class ClientPipeline {
   #isWanted(): boolean {
     if (this.#isClosed || this.#session?.isExpired === true) return false;
     if (this.#session?.current.isOpen === true || this.hasWatches) return true;
-    return this.#isInUse;
+    return this.#isInUse || this.#options.isKept === true;
   }
 
   get #isInUse(): boolean {

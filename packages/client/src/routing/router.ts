@@ -202,7 +202,14 @@ export class Router {
       this.#ownerUnder(now, reading.path);
       const asked = consistency ?? defaultConsistency(now);
       const directory = this.#context.directory();
-      const usual = readSteps(now, asked, directory, isBounded);
+      let usual: readonly Step[];
+      try {
+        usual = readSteps(now, asked, directory, isBounded);
+      } catch (error) {
+        // A client without a stream may have an old zone table.
+        void this.#context.refreshTopology();
+        throw error;
+      }
       if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
         return [...localSteps(now, directory), ...usual];
       if (now.isProvisional && asked !== "strict") return this.#withOwnWrites(usual, reading);

@@ -52,7 +52,13 @@ export class Streams {
         // A later restriction ends the watch, whose token may have passed withheld writes.
         if (isWhole && !isRunning) needed = below;
         const whole = wholeSteps(policy, directory, needed);
-        return whole.length > 0 ? whole : watchSteps(policy, wanted, directory, below, path);
+        try {
+          return whole.length > 0 ? whole : watchSteps(policy, wanted, directory, below, path);
+        } catch (error) {
+          // A client without a stream may have an old zone table.
+          void topology.refresh();
+          throw error;
+        }
       },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };
