@@ -82,7 +82,7 @@ test("a provisional write of a region that was removed meanwhile is not applied"
   const written = await stage.done(lost.set("/s/k", "provisional"));
   await stage.done(staying.regions.remove("apac", { force: true }));
   stage.cut("apac", false);
-  expect(await stage.done(written.settled.catch(String))).toMatch(/REJECTED|no .*apac/);
+  expect(await stage.done(written.settled.catch(String))).toMatch(/REJECTED|apac is not a known/);
   await stage.scene.run(10_000);
   expect((await stage.done(staying.get("/s/k"))).text).toBe("strict");
 });

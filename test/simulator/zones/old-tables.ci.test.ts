@@ -42,3 +42,54 @@ test("a refused strict read or watch fetches the table, so that its retry succee
   expect((await done(at(b).get("/z/n", strict))).text).toBe("1");
   await done(at(c).watch("/z/n", strict).ready);
 });
+
+test("so does a refused delete of a subtree", async () => {
+  const { client, at, done, run } = await staged();
+  await done(client.create("/z/dir/n", "1", { parents: true }));
+  await done(client.zones.put("/z/dir/inner", { ...homeIn(a), replicate: "none" }));
+  await run(45_000);
+  await done(client.zones.remove("/z/dir/inner"));
+  const remove = () => done(at(b).delete("/z/dir", { recursive: true }));
+  await expect(remove()).rejects.toThrow("contains other zones");
+  await run(1_500);
+  await remove();
+  expect((await done(client.children("/z"))).children).toEqual([]);
+});
+
+test("so does a refused change stream", async () => {
+  const { client, at, done, run } = await staged({ ...homeIn(a), replicate: "none" });
+  await done(client.zones.put("/y", { ...homeIn(c), replicate: "none" }));
+  await run(45_000);
+  await done(client.zones.move("/y", a));
+  const open = () => at(b).changes({ prefix: ["/y", "/z"] });
+  expect(open).toThrow("no single cluster holds");
+  await run(1_500);
+  expect(open().cluster).toBe(a);
+});
+
+test("so does a refused recipe", async () => {
+  const { client, at, done, run } = await staged({ consistency: "eventual" });
+  await done(client.zones.put("/z", { consistency: "strict" }));
+  const open = () => at(b).homes("/z/homes");
+  expect(open).toThrow("must be in a strict zone");
+  await run(1_500);
+  expect(open).not.toThrow();
+});
+
+test("so does a change stream of an unknown cluster, which may be new", async () => {
+  const { client, at, done, run } = await staged({ consistency: "eventual" });
+  await done(client.zones.put("/z", homeIn(a)));
+  expect(() => at(b).changes({ cluster: "mars" })).toThrow("mars is not a known cluster");
+  await run(1_500);
+  await done(at(b).exists("/z/n", { consistency: "strict" }));
+});
+
+test("the stream that a client keeps for a closed zone ends with the residency", async () => {
+  const { stage, client, done, run } = await staged(closed);
+  const streams = () => stage.group(b).leader?.sessions.connections;
+  await run(45_000);
+  const whileClosed = streams() ?? 0;
+  await done(client.zones.put("/z", { residency: "all" }));
+  await run(45_000);
+  expect(streams()).toBe(whileClosed - 1);
+});

@@ -112,7 +112,7 @@ export class ClientPipeline {
         expiresAtMs: () => this.#session?.confirmed.expiresAtMs ?? Infinity,
         restMs: () => (this.#isInUse || options.isWatching() ? 0 : this.#timeoutMs / 3),
         acknowledged: () => this.#outbox.acknowledged(this.#session?.current.acknowledged ?? 0),
-        isWanted: () => this.#isWanted() || this.#goodbye !== undefined,
+        isWanted: () => this.isWanted || this.#goodbye !== undefined,
         isIdle: () => this.#outbox.isIdle,
         hasWritten: () => {
           const hasWritten = this.#writeLead > 0;
@@ -366,7 +366,8 @@ export class ClientPipeline {
     return undefined;
   }
 
-  #isWanted(): boolean {
+  /** Whether the pipeline has a stream, or tries to open one. */
+  get isWanted(): boolean {
     if (this.#isClosed || this.#session?.isExpired === true) return false;
     if (this.#session?.current.isOpen === true || this.hasWatches) return true;
     return this.#isInUse || this.#options.isKept === true;
@@ -393,7 +394,7 @@ export class ClientPipeline {
   }
 
   #pump(): void {
-    if (!this.#isWanted()) return;
+    if (!this.isWanted) return;
     const stream = this.#sendingStream();
     if (stream === undefined) {
       this.#connector.attach();

@@ -17,6 +17,7 @@ import { MarkedReads } from "./marked-reads.ts";
 import { ReadRunner } from "./read-runner.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
+import { TableCheck } from "./table-check.ts";
 import { UncoveredWrites } from "./unsettled-writes.ts";
 import { WriteRouter } from "./write-router.ts";
 import { OpenWrites } from "./open-writes.ts";
@@ -35,12 +36,14 @@ export class Router {
   readonly #reads: ReadRunner;
   readonly #writes: WriteRouter;
   readonly #open: OpenWrites;
+  readonly #check: TableCheck;
 
   constructor(context: RouterContext) {
     this.#context = context;
     this.#failover = new Failover(context);
     this.#reads = new ReadRunner(context, this, this.#failover);
     this.#open = new OpenWrites(context);
+    this.#check = new TableCheck(context);
     this.marked = new MarkedReads(context, this.#reads);
     this.#writes = new WriteRouter(context, this, this.#failover, this);
   }
@@ -79,6 +82,7 @@ export class Router {
     // An unpaired surrogate would turn into a different path when encoded as UTF-8.
     if (/\p{Surrogate}/u.test(path))
       throw new MeridianError("BAD_PATH", "the path contains an unpaired surrogate");
+    if (!this.#check.isCovered) this.#check.schedule();
     const { zones, callerRegion } = this.#context.directory();
     const policy = zones.policyOf(path);
     if (policy.isClosed === true) checkCaller(policy, callerRegion);
@@ -118,11 +122,22 @@ export class Router {
     const directory = this.#context.directory();
     const owner = ownerOf(policy, directory);
     if (directory.has(owner)) return owner;
+    throw this.#unknownCluster(`${path} belongs to ${owner}, which is not a known region`);
+  }
+
+  /**
+   * Checks that the client knows a cluster.
+   * @throws {MeridianError} REGION_UNAVAILABLE if it does not.
+   */
+  requireCluster(cluster: string): void {
+    if (this.#context.directory().has(cluster)) return;
+    throw this.#unknownCluster(`${cluster} is not a known cluster`);
+  }
+
+  /** The cluster may be new, so this also fetches the topology for the caller's next attempt. */
+  #unknownCluster(message: string): MeridianError {
     void this.#context.refreshTopology();
-    throw new MeridianError(
-      "REGION_UNAVAILABLE",
-      `${path} belongs to ${owner}, which is not a known region`,
-    );
+    return new MeridianError("REGION_UNAVAILABLE", message);
   }
 
   /**
@@ -164,6 +179,7 @@ export class Router {
 
   /** Stops the router's timers. The pipelines must be closed, so that held writes fail. */
   close(): void {
+    this.#check.close();
     this.#failover.close();
     this.#writes.close();
   }
@@ -202,14 +218,7 @@ export class Router {
       this.#ownerUnder(now, reading.path);
       const asked = consistency ?? defaultConsistency(now);
       const directory = this.#context.directory();
-      let usual: readonly Step[];
-      try {
-        usual = readSteps(now, asked, directory, isBounded);
-      } catch (error) {
-        // A client without a stream may have an old zone table.
-        void this.#context.refreshTopology();
-        throw error;
-      }
+      const usual = readSteps(now, asked, directory, isBounded);
       if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
         return [...localSteps(now, directory), ...usual];
       if (now.isProvisional && asked !== "strict") return this.#withOwnWrites(usual, reading);
@@ -230,9 +239,7 @@ export class Router {
    */
   async askCluster(cluster: string, reading: Reading): Promise<Answer> {
     reading.signal?.throwIfAborted();
-    if (!this.#context.directory().has(cluster)) {
-      throw new MeridianError("REGION_UNAVAILABLE", `there is no cluster ${cluster}`);
-    }
+    this.requireCluster(cluster);
     const policy = this.policyOf(reading.path);
     const steps: readonly Step[] = [
       { destination: { kind: "cluster", cluster }, consistency: "regional" },

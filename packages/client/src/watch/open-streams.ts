@@ -52,13 +52,7 @@ export class Streams {
         // A later restriction ends the watch, whose token may have passed withheld writes.
         if (isWhole && !isRunning) needed = below;
         const whole = wholeSteps(policy, directory, needed);
-        try {
-          return whole.length > 0 ? whole : watchSteps(policy, wanted, directory, below, path);
-        } catch (error) {
-          // A client without a stream may have an old zone table.
-          void topology.refresh();
-          throw error;
-        }
+        return whole.length > 0 ? whole : watchSteps(policy, wanted, directory, below, path);
       },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };
@@ -102,13 +96,10 @@ export class Streams {
 
   /** Opens a change stream. */
   changes(options: ChangesOptions): Changes {
-    const { scope, runtime, pool, topology, token } = this.#context;
+    const { scope, runtime, pool, router, topology, token } = this.#context;
     const { prefix = [], cluster } = options;
     const prefixes = typeof prefix === "string" ? [prefix] : prefix;
-    const { directory } = topology;
-    if (cluster !== undefined && !directory.has(cluster)) {
-      throw new MeridianError("REGION_UNAVAILABLE", `${cluster} is not a known cluster`);
-    }
+    if (cluster !== undefined) router.requireCluster(cluster);
     const context: ChangesContext = {
       scope,
       runtime,
