@@ -106,6 +106,25 @@ test("a refusal is no verdict while an earlier attempt goes on at another member
   expect(fates).toEqual([expect.stringMatching(/UNKNOWN.*meridian zone show/)]);
 });
 
+test("nor is it after a narrower residency has made the caller reconnect", async () => {
+  const stage = await stageWith(9);
+  const { client } = stage.client("us-west");
+  const { zones } = client;
+  // The global tier gets the zone into its history, from which it must later remove it.
+  await stage.done(zones.move("/carts", "global"));
+  await stage.done(client.create("/carts/n"));
+  await stage.done(zones.move("/carts", "us-west"));
+  await stage.scene.run(40_000);
+  // The first attempt waits for its new home, while another operator rules that home out.
+  stage.scene.link(stage.group("global").names, stage.group("eu-west").names, { delayMs: 1_000 });
+  const moving = stage.client("apac").client.zones.move("/carts", "eu-west").then(String, String);
+  await stage.scene.run(300);
+  await stage.done(zones.put("/carts", { residency: ["us-west"] }));
+  expect(await stage.done(moving)).toMatch(/UNKNOWN.*may be stored only in us-west.*zone show/);
+  await stage.scene.run(10_000);
+  expect(await stage.done(zones.show("/carts"))).toMatchObject({ home: "us-west" });
+});
+
 test("a caller that misses the answer to a region's removal is left in doubt", async () => {
   const stage = new Stage(8, { globalVoters: 1, regionalVoters: 1 });
   await stage.start();

@@ -59,6 +59,8 @@ export interface Ending {
   /** "ok" or an error code. The request of a caller that died is UNKNOWN. */
   readonly outcome: string;
   readonly message?: string;
+  /** The code of the error that left an UNKNOWN outcome in doubt. */
+  readonly cause?: string;
 }
 
 /** An intent and its outcome. */

@@ -57,7 +57,8 @@ export class Recorder {
 /** Describes an error of the SDK, and throws any other. */
 export function endingOf(error: unknown): Ending {
   if (!(error instanceof MeridianError)) throw error;
-  return { outcome: error.code, message: error.message };
+  const { code: outcome, message, cause } = error;
+  return { outcome, message, ...(cause instanceof MeridianError && { cause: cause.code }) };
 }
 
 /** Describes a node for the history. Its revision is its `mzxid`. */

@@ -177,13 +177,14 @@ export class SessionService implements StreamHost {
     }
   }
 
-  /** Makes clients reconnect and resume from their positions after the tree was replaced. */
+  /** Makes clients reconnect and resume from their positions once the history is replaced. */
   onRestored(): void {
     this.changedIndex = Infinity;
     this.settlement.review(true);
     this.drain({
       code: "NOT_LEADER",
-      message: "this node caught up from a snapshot: resume the session",
+      message:
+        "this node caught up from a snapshot or removed a restricted zone: resume the session",
     });
   }
 

@@ -115,8 +115,13 @@ function isWidened({ verb, outcome, path, region, toMs }: Call, history: History
   });
 }
 
-function mayFail(change: Change, { changes, fault, before }: Round): boolean {
-  const { way, prefix, outcome } = change;
+function mayFail(change: Change, round: Round): boolean {
+  const { changes, fault, before } = round;
+  const { way, prefix, outcome, cause } = change;
+  // The refusal of a repeated move is no verdict, because the first request may still succeed.
+  const isRepeated = way === "move" && outcome === "UNKNOWN" && mayReconnect(round);
+  if (isRepeated && cause !== undefined && cause !== outcome)
+    return mayFail({ ...change, outcome: cause }, round);
   const hasRival = changes.some(
     (it) => it !== change && (covers(it.prefix, prefix) || covers(prefix, it.prefix)),
   );
@@ -125,4 +130,16 @@ function mayFail(change: Change, { changes, fault, before }: Round): boolean {
   if (way === "takeover" && isCopied && !hasRival) return false;
   if (collisions.has(outcome)) return hasRival || way === "write";
   return refusals.has(outcome) || (outages.has(outcome) && fault !== undefined);
+}
+
+/** Whether one of two changes narrows a residency, which makes the other's caller reconnect. */
+function mayReconnect(round: Round): boolean {
+  const [before = [], ...later] = tablesDuring(round);
+  const isNarrowed = (table: Table, { prefix }: Change): boolean => {
+    const { residency: was = "all" } = zoneAt(before, prefix);
+    const { residency: is = "all" } = zoneAt(table, prefix);
+    return is !== "all" && (was === "all" || was.some((region) => !is.includes(region)));
+  };
+  const { changes } = round;
+  return changes.length > 1 && later.some((table) => changes.some((it) => isNarrowed(table, it)));
 }

@@ -230,6 +230,15 @@ const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] 
     }),
   ],
   [
+    "stuck",
+    "the refusal of a move is in doubt, though no residency has narrowed",
+    (isWrong) => {
+      const to = { home: "us-west", ...(!isWrong && { residency: ["us-west"] }) };
+      const doubt = { ...move("us-west"), outcome: "UNKNOWN", cause: "BAD_ARGUMENTS" };
+      return { rounds: [{ to, changes: [put(to), doubt] }] };
+    },
+  ],
+  [
     "residency",
     "a witness gets restricted values",
     (isWrong) => ({
