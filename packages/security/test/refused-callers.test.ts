@@ -156,7 +156,7 @@ const kinds: Readonly<Record<string, readonly [() => Promise<Case>, RegExp, RegE
       node: tlsOf(await issue({ role: "node" }, { hosts: ["a.example.net"] })),
       caller: await issue(),
     }),
-    /certificate is valid for .*, not for 127\.0\.0\.1; issue one with `--host 127\.0\.0\.1`/,
+    /valid for a\.example\.net, not for 127\.0\.0\.1; issue one with `--host 127\.0\.0\.1`/,
     /aborted the TLS handshake/,
   ],
   "a node whose authority the caller does not know": [
@@ -191,6 +191,25 @@ test.each(Object.entries(kinds))(
     expect(refusals[0]?.from).toBe("127.0.0.1");
   },
 );
+
+/** Calls a server at `localhost`, whose certificate has that name but no such host. */
+async function callNamesake(role: "node" | "client", hosts: string[]): Promise<unknown> {
+  const { server } = await node(tlsOf(await issue({ role, name: "localhost" }, { hosts })));
+  const address = server.address.replace("127.0.0.1", "localhost");
+  const channel = openChannel(address, { tls: tlsOf(await issue()) });
+  closing.push(() => channel.close());
+  return await channel.execute({ get: { path: "/a" } }, { deadlineMs: 10_000 });
+}
+
+test("a user who is named like a host cannot pose as its node", async () => {
+  await expect(callNamesake("client", [])).rejects.toThrow(
+    "no connection: the node's certificate is valid for no host, not for localhost",
+  );
+  await expect(callNamesake("client", ["127.0.0.1"])).rejects.toThrow(
+    "valid for 127.0.0.1, not for localhost",
+  );
+  await expect(callNamesake("node", [])).resolves.toMatchObject({ servedBy: { node: "n1" } });
+});
 
 test("the report of a caller with the wrong role names the caller", async () => {
   const { server, refusals } = await node(await secure());

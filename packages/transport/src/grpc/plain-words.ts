@@ -65,13 +65,6 @@ function unconnected(details: string): string {
   }
   const [, reason] = handshakeReasons.find(([pattern]) => pattern.test(details)) ?? [];
   if (reason !== undefined) return `${withoutConnection}: ${reason}`;
-  const [, asked, found] = misnamed.exec(details) ?? [];
-  if (asked !== undefined && found !== undefined) {
-    const names = found.trim() === "" ? "no host" : found.trim();
-    const advice = `issue one with \`--host ${asked}\`, unless DNS leads to the wrong node`;
-    const fault = `the node's certificate is valid for ${names}, not for ${asked}`;
-    return `${withoutConnection}: ${fault}; ${advice}`;
-  }
   // The last part describes, for example, a problem with a certificate.
   const [, last = ""] =
     /Last error: (?:Error: )?(.+?)\.?(?: Resolution note:|$)/.exec(details) ?? [];
@@ -82,6 +75,4 @@ function unconnected(details: string): string {
  * Matches the Node.js error for a certificate issued for other hosts, and captures the requested
  * and certified hosts.
  */
-const misnamed = /altnames: (?:Host|IP): (\S+?)\.? is not [^:]*: (.*?)\.?(?: Resolution note:|$)/;
-
 const isLost = /^(Connection dropped|Received RST_STREAM|Stream removed|read E)/;

@@ -1,5 +1,4 @@
 import { isIP } from "node:net";
-import { checkServerIdentity } from "node:tls";
 import grpc, { type ChannelOptions, type ServerCredentials } from "@grpc/grpc-js";
 import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
@@ -9,6 +8,7 @@ import { targetOf } from "../../names/name-resolver.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
 import { secureContextOf } from "./secure-context.ts";
+import { faultOfServerName } from "./server-name.ts";
 
 /** The certificates of a server or client, in PEM format. */
 export interface Tls {
@@ -62,9 +62,9 @@ export function newClient(
   if (tls === undefined) return probingClient(address, grpc.credentials.createInsecure(), options);
   const host = parseAddress(address).host.replace(/^\[|\]$/g, "");
   const isNamed = isIP(host) === 0;
-  const verify: grpc.VerifyOptions = isNamed
-    ? {}
-    : { checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate) };
+  const verify: grpc.VerifyOptions = {
+    checkServerIdentity: (_, certificate) => faultOfServerName(host, certificate),
+  };
   const settings = isNamed ? options : { ...options, "grpc.ssl_target_name_override": unnamedHost };
   const of = (pems: ClientTls): grpc.ChannelCredentials =>
     grpc.credentials.createFromSecureContext(secureContextOf(pems), verify);
