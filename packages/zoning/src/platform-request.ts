@@ -28,12 +28,23 @@ export async function changePlatform(
 ): Promise<Partial<IPlatformResult>> {
   const first = await context.reachOwner(options);
   const result = await askPlatform(context, work, options).catch((error: unknown) => {
-    if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
-    throw isBarring(error.code) ? error : inDoubt(error);
+    const cause = causeOf(error, options);
+    throw isBarring(cause.code) ? cause : inDoubt(cause);
   });
   const { failure, stream } = result;
   if (failure === undefined || stream === (first ?? stream)) return result;
   throw inDoubt(MeridianError.fromWire(failure));
+}
+
+/**
+ * Why a request got no verdict. A caller that cancels does not stop the servers.
+ * @throws an error that has not come from the request.
+ */
+export function causeOf(error: unknown, { signal }: OperationOptions): MeridianError {
+  if (signal?.aborted === true)
+    return new MeridianError("DEADLINE", "the caller canceled the request", { cause: error });
+  if (error instanceof MeridianError) return error;
+  throw error;
 }
 
 /** Asks the cluster that stores the zone table to move a zone or to change a region. */
@@ -55,10 +66,26 @@ export async function askPlatform(
 }
 
 /**
+ * Waits until the caller's region, and the `others`, have applied a change that is complete. A
+ * caller that cancels this wait still learns that the change has succeeded.
+ */
+export async function awaitChange(
+  context: PlatformAccess,
+  options: OperationOptions,
+  others: readonly string[] = [],
+): Promise<void> {
+  try {
+    await Promise.all([context.followZones(options), awaitRegions(context, others, options)]);
+  } catch (error) {
+    if (options.signal?.aborted !== true) throw error;
+  }
+}
+
+/**
  * Waits until the given regions have applied the zone table that this client last wrote or read. A
  * region that is cut off applies it later.
  */
-export async function awaitRegions(
+async function awaitRegions(
   context: PlatformAccess,
   regions: readonly string[],
   { signal }: OperationOptions,

@@ -6,7 +6,7 @@ import {
   refuseEmptyNames,
 } from "@meridian/wire";
 import type { PlatformAccess } from "./access.ts";
-import { askPlatform, changePlatform } from "./platform-request.ts";
+import { askPlatform, awaitChange, changePlatform } from "./platform-request.ts";
 
 /** A member of a region's cluster. */
 export interface RegionMember {
@@ -107,7 +107,7 @@ export async function changeCluster(
     : await changePlatform(context, { changeRegion }, asked, inDoubt);
   if (failure !== undefined) throw MeridianError.fromWire(failure);
   if (region === undefined) throw new MeridianError("CORRUPT", "the response contains no region");
-  if (!dryRun) await context.followZones(options);
+  if (!dryRun) await awaitChange(context, options);
   return region;
 }
 

@@ -38,7 +38,7 @@ export async function awaitSwap(
     throw new MeridianError("UNKNOWN", message, { cause });
   };
   while (runtime.nowMs() < untilMs) {
-    await backoff.wait(undefined, options.signal);
+    await backoff.wait(undefined, options.signal).catch(unfinished);
     const { zones } = await readZones(client, options).catch(unfinished);
     if (zones.find((zone) => zone.prefix === prefix)?.nextResidency === undefined) return;
   }

@@ -8,7 +8,7 @@ import {
   refuseEmptyNames,
 } from "@meridian/wire";
 import type { PlatformAccess } from "./access.ts";
-import { askPlatform, changePlatform } from "./platform-request.ts";
+import { askPlatform, awaitChange, causeOf, changePlatform } from "./platform-request.ts";
 
 /**
  * A completed step of a move. `sealed`: the old home has stopped accepting writes. `drained`: the
@@ -17,7 +17,7 @@ import { askPlatform, changePlatform } from "./platform-request.ts";
  */
 export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken back";
 
-/** Options for a move. `signal` cancels the wait, but a move that has started continues. */
+/** Options for a move. `signal` ends the wait with UNKNOWN, but does not stop the move. */
 export interface HomeMoveOptions extends OperationOptions {
   /** Called after each step. */
   readonly onStep?: ((step: MoveStep) => void) | undefined;
@@ -105,7 +105,7 @@ export async function move(
   while (!last.isLast) {
     last = await ask(context, { ...asked, id: first.id, step: last.step }, options, tell);
   }
-  await context.followZones(options);
+  await awaitChange(context, options);
   const { from, ephemerals } = first;
   return { ...planOf(last), from, ephemerals, pauseMs: last.pauseMs || undefined };
 }
@@ -117,7 +117,7 @@ export async function moveLost(
   options: OperationOptions,
 ): Promise<LostHome> {
   const moved = await ask(context, { ...asked, lost: true }, options);
-  if (asked.dryRun !== true) await context.followZones(options);
+  if (asked.dryRun !== true) await awaitChange(context, options);
   const { incarnation = 0, index = 0 } = moved.kept ?? {};
   const { keptAgeMs: ageMs, isTorn } = moved;
   return { ...planOf(moved), kept: { incarnation, index, ageMs }, isTorn };
@@ -158,8 +158,7 @@ async function send(
     return await changePlatform(context, { moveZone }, options, (cause) => inDoubt(prefix, cause));
   }
   return await askPlatform(context, { moveZone }, options).catch((error: unknown) => {
-    if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
-    throw inDoubt(prefix, error);
+    throw inDoubt(prefix, causeOf(error, options));
   });
 }
 

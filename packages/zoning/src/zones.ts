@@ -24,7 +24,7 @@ import type { PlatformAccess } from "./access.ts";
 import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
 import { tokenWarnings, writeChange } from "./earlier/owner-change.ts";
-import { awaitRegions } from "./platform-request.ts";
+import { awaitChange } from "./platform-request.ts";
 import {
   type HomeMove,
   type HomeMoveOptions,
@@ -170,10 +170,7 @@ export class Zones {
       const { residency = "all" } = plan.after ?? {};
       const holders =
         residency === "all" ? [] : holdersOf({ residency }, this.#context.directory.regions);
-      await Promise.all([
-        this.#context.followZones(options),
-        awaitRegions(this.#context, holders, options),
-      ]);
+      await awaitChange(this.#context, options, holders);
       return plan;
     });
   }

@@ -39,6 +39,35 @@ test("a caller that loses the table's cluster during a move learns how to find o
   expect(zoneOf(stage)?.home).toBe("eu-west");
 });
 
+test.each(["asked for", "sealed"])(
+  "a caller that cancels a move once it is %s is in doubt",
+  async (step) => {
+    const stage = await stageWith(2);
+    const { client } = stage.client("apac");
+    stage.scene.link(stage.group("global").names, stage.group("eu-west").names, { delayMs: 100 });
+    const caller = new AbortController();
+    const options = { signal: caller.signal, onStep: () => caller.abort() };
+    const moving = client.zones.move("/carts", "eu-west", options).then(String, String);
+    await stage.scene.run(100);
+    if (step === "asked for") caller.abort();
+    expect(await stage.done(moving)).toMatch(/UNKNOWN.*canceled.*meridian zone show \/carts/);
+    await stage.scene.until("it has moved", () => zoneOf(stage)?.home === "eu-west");
+  },
+);
+
+test("a caller that cancels once its change has applied learns of the success", async () => {
+  const stage = await stageWith(2);
+  const { client, name } = stage.client("apac");
+  stage.scene.link([name], stage.group("apac").names, { delayMs: 500 });
+  const caller = new AbortController();
+  const options = { signal: caller.signal };
+  const change = client.zones.put("/carts", { edge: "none" }, options).then(() => "ok", String);
+  await stage.scene.until("it applies", () => zoneOf(stage)?.edge === "none");
+  await stage.scene.run(200);
+  caller.abort();
+  expect(await stage.done(change)).toBe("ok");
+});
+
 test("a move that could not even be asked for is not in doubt", async () => {
   const stage = await stageWith(3);
   const { client, name } = stage.client("apac");
