@@ -210,6 +210,7 @@ function contextOf(
   const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
     options;
   const refreshTopology = (): Promise<void> => topology.refresh();
+  const reachZones = (version: number, at: string): void => void topology.reach(version, at);
   const limits = limitsOf(options);
   const plain = pipelineContextOf(parts, limits, token);
   const pipelineContext: PipelineContext = {
@@ -237,7 +238,15 @@ function contextOf(
   const pipelines = new Pipelines(pipelineContext, directory, listen);
   const isDeadlineChosen = (options.deadlineMs ?? options.strictDeadlineMs) !== undefined;
   const times = { deadlineMs, strictDeadlineMs, isDeadlineChosen, hedgeMs: options.hedgeMs };
-  const known = { health, token, marks, directory, refreshTopology, listen };
+  const known = {
+    health,
+    token,
+    marks,
+    directory,
+    refreshTopology,
+    listen,
+    reachZones,
+  };
   const scope = new Scope(runtime);
   const scoped = { scope, runtime: scope.runtime };
   const router = new Router({ runtime: scope.runtime, pipelines, limits, ...times, ...known });

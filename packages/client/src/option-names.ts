@@ -153,5 +153,5 @@ export const optionNames = {
   move: ["deadlineMs", "signal", "onStep", "onCopying"],
   removal: ["deadlineMs", "signal", "dryRun", "force"],
   /** Options that only the SDK's own recipes pass. */
-  internal: ["pinned", "queue", "atHomeOnly", "origins"],
+  internal: ["pinned", "queue", "atHomeOnly", "origins", "layout"],
 } as const;

@@ -38,6 +38,7 @@ export const abilities = [
   "handovers",
   "ipv6-lists",
   "issued-tokens",
+  "layouts",
   "lease-checkpoints",
   "local-reads",
   "null-data",
@@ -121,6 +122,8 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   // Clients offer no copy of a write unless both clusters have said that they have this ability.
   if (command.identity !== undefined && lacking.has("write-identities"))
     return readableBy({ ...command, identity: undefined }, lacking);
+  if (command.layout !== undefined && lacking.has("layouts"))
+    return readableBy({ ...command, layout: undefined }, lacking);
   if (command.operation.kind === "provisional" && lacking.has("write-identities"))
     return withoutUnread({ ...command, hasMirroredParents: true }, lacking);
   if (lacking.has("bounded-sums") && !command.hasUnboundedSums && hasDifferences(command.operation))

@@ -2,6 +2,7 @@ import type { Command, Operation } from "./command.ts";
 import { failed, type Failure } from "./failure.ts";
 import { found } from "./zones/founding.ts";
 import { grow } from "./zones/growth.ts";
+import { refuseLayout } from "./zones/layout-check.ts";
 import { multi, reap, write } from "./nodes/node-commands.ts";
 import { claimWrite } from "./provisional/identity-commands.ts";
 import { settleWrites, writeProvisionally } from "./provisional/provisional-commands.ts";
@@ -28,6 +29,11 @@ const clientWrites: ReadonlySet<Operation["kind"]> = new Set([
   "provisional",
 ]);
 
+const unfounded: Failure = {
+  code: "UNSUPPORTED",
+  message: "the cluster has not been bootstrapped yet",
+};
+
 /** Applies the operation of a command that is not a retry. */
 export function applyOperation(
   state: State,
@@ -38,15 +44,14 @@ export function applyOperation(
   const { operation, timeMs } = command;
   state.eventual.hasEarlierMerges = command.hasEarlierMerges === true;
   if (operation.kind === "bootstrap") return found(state, index, timeMs, operation);
-  if (state.founding === undefined) {
-    const message = "the cluster has not been bootstrapped yet";
-    return unchanged(index, failed({ code: "UNSUPPORTED", message }));
-  }
+  if (state.founding === undefined) return unchanged(index, failed(unfounded));
   if (state.regionList.length > 0 && state.isClosed && clientWrites.has(operation.kind)) {
     const message =
       `${state.cluster} is being removed from ` + "the platform and does not accept writes";
     return unchanged(index, failed({ code: "MOVED", message, hint: "" }));
   }
+  const misplaced = command.layout && refuseLayout(state, command);
+  if (misplaced !== undefined) return unchanged(index, failed(misplaced));
   switch (operation.kind) {
     case "create":
     case "set":

@@ -1,3 +1,4 @@
+import type { Layout } from "@meridian/zones";
 import type { BackupReport } from "./backups/backup-records.ts";
 import type { Decided } from "./authority/decided.ts";
 import type { Change, Position, RangePart, Transaction } from "./change.ts";
@@ -100,6 +101,8 @@ export interface Command {
   readonly request?: RequestId | undefined;
   /** Set for a write that its client may also offer to its region, and for that copy. */
   readonly identity?: WriteIdentity | undefined;
+  /** Set for an update of a counter, a set or a map, which fails in a zone of another layout. */
+  readonly layout?: Layout | undefined;
   readonly operation: Operation;
 }
 

@@ -3,6 +3,7 @@
  * is cut off from the zone's home. Recipes ask this table, the manual's page is generated from it,
  * and the simulator compares every cell with what calls answer.
  */
+import { typedPolicies } from "./layout.ts";
 import type { ZonePolicy } from "./ownership.ts";
 
 /** An operation or a recipe. `owned-znode` is the creation of an ephemeral or sequential znode. */
@@ -85,9 +86,6 @@ const write: Row = (zone, conflict, isCutOff) => {
   return conflict === "fww" ? refused("UNSUPPORTED", "use another policy than fww") : provisional;
 };
 
-/** The policies under which every value of the zone must be of the type that they name. */
-const types: ReadonlySet<string> = new Set(["counter", "set", "map"]);
-
 /**
  * An update of a counter, a set or a map. A region may make it alone only if no concurrent update
  * can replace it: the zone's policy merges the type, or each writer has a znode of its own.
@@ -96,7 +94,7 @@ function merging(type: "counter" | "set" | "map"): Row {
   const named = `use a zone with the policy ${type}`;
   return (zone, conflict, isCutOff) => {
     if (zone === "strict" || zone === "regional") return atHome(zone, conflict, isCutOff);
-    const isForeign = types.has(conflict) && conflict !== type;
+    const isForeign = typedPolicies.has(conflict) && conflict !== type;
     if (zone === "eventual") {
       if (type === "counter") return isForeign ? refused("BAD_ARGUMENTS", named) : merged;
       return [type, "lww"].includes(conflict) ? merged : refused("UNSUPPORTED", `${named} or lww`);
@@ -137,10 +135,10 @@ const rows: Readonly<Record<Use, Row>> = {
   map: merging("map"),
   lock: owning(waiting),
   election: owning(waiting),
-  semaphore: besides(waiting, ...types),
+  semaphore: besides(waiting, ...typedPolicies),
   barrier: waiting,
   "double-barrier": besides(waiting, "set", "map"),
-  queue: besides(waiting, ...types),
+  queue: besides(waiting, ...typedPolicies),
   "persistent-node": waiting,
   membership: waiting,
   discovery: besides(waiting, "counter", "set"),

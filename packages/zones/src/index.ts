@@ -9,6 +9,7 @@ export {
   type ZoneKind,
   type ZoneRules,
 } from "./behaviour.ts";
+export { type Layout, layoutOf } from "./layout.ts";
 export { edgeAfter, residencyOf, settingsOf } from "./changed-settings.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./edge-policy.ts";
 export { conflictOf, effectOnZxids, effectsOf } from "./effects.ts";

@@ -1,3 +1,4 @@
+import { typedPolicies } from "./layout.ts";
 import { keepsSiblings } from "@meridian/merge";
 import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
@@ -34,9 +35,6 @@ export interface ChangedRange {
   /** Why the step is refused whatever the data is, with the remedy. */
   readonly refusal: string | undefined;
 }
-
-/** The conflict policies that read values. */
-const typed: readonly string[] = ["counter", "set", "map"];
 
 /** Plans the step from one zone table to another, on a platform with the given regions. */
 export function planChange(
@@ -141,12 +139,12 @@ function conditionOf(
   if (after.cluster !== undefined) {
     const old = conflictOf(before.zone);
     const now = conflictOf(after.zone) ?? "lww";
-    return old !== now && typed.includes(now) ? "reread" : undefined;
+    return old !== now && typedPolicies.has(now) ? "reread" : undefined;
   }
   if (staying.length === 0) return "purged";
   const old = before.zone.conflict;
   const now = after.zone.conflict;
-  const isTyped = typed.includes(old) || typed.includes(now);
+  const isTyped = typedPolicies.has(old) || typedPolicies.has(now);
   const hidesSiblings = keepsSiblings(old) && !keepsSiblings(now);
   return (old !== now && isTyped) || hidesSiblings ? "reread" : undefined;
 }

@@ -116,7 +116,7 @@ async function ask(
 ): Promise<IReceiptList> {
   const { response } = await router.askCluster(region, {
     path: "/",
-    consistency: undefined,
+    consistency: "regional",
     maxStalenessMs: undefined,
     deadlineMs,
     signal,

@@ -137,7 +137,8 @@ export class Failover {
     if (!isRead || write.options.pinned !== undefined) return error;
     const lost = this.#clustersOf(policy).filter((region) => health.isLost(region));
     if (!this.#lacks(cluster, token.of(lost))) return error;
-    return (await this.#catchUp(write, cluster, lost)) ?? error;
+    // The refusal is outdated even if the cluster catches up meanwhile.
+    return (await this.#catchUp(write, cluster, lost)) ?? behind(write, cluster, error);
   }
 
   /** The regions of an eventual zone that are not lost. */
@@ -241,10 +242,7 @@ export class Failover {
       const settle = (cause: MeridianError | undefined): void => {
         if (cause === undefined || !passedOn.has(cause.code) || cause.code === "SESSION_EXPIRED")
           return resolve(cause);
-        const message =
-          `${write.path} was not written: ${cluster} has not received ` +
-          "all that this client has seen in other regions";
-        resolve(new MeridianError("STALE", message, { cause }));
+        resolve(behind(write, cluster, cause));
       };
       const reading = { request, isWrite: false, deadlineAtMs, isFinal: true, origins };
       const submission = { ...reading, ownedPath: write.path, settle };
@@ -271,6 +269,13 @@ export class Failover {
       if (hasRecalled && health.isLost(name)) pipeline.reconnect();
     }
   }
+}
+
+function behind({ path }: EventualWrite, cluster: string, cause: MeridianError): MeridianError {
+  const message =
+    `${path} was not written: ${cluster} has not received ` +
+    "all that this client has seen in other regions";
+  return new MeridianError("STALE", message, { cause });
 }
 
 function isConditional({ set, delete: deletion, multi }: IRequest): boolean {

@@ -12,6 +12,7 @@ import { Delays } from "@meridian/transport";
 import { invalidArgument, MeridianError } from "@meridian/wire";
 import type { ZonePolicy } from "@meridian/zones";
 import { stepMsMax } from "../connection/lag.ts";
+import type { NodeStream } from "../connection/node-stream.ts";
 import type { Settle } from "../connection/pending-request.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
@@ -21,6 +22,7 @@ import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
 import { refuseMissedMove } from "./missed-move.ts";
 import { allowanceOf, stepAfterMove } from "./moves.ts";
+import { withTableOf } from "./newer-table.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
 import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
@@ -69,12 +71,14 @@ export class ReadRunner {
     }
     // Almost all reads finish at the first step. This path needs one promise instead of six.
     const limits = this.#limitsOf(steps.length, deadlineAtMs, policy);
+    const { zonesVersion = 0 } = this.#context.directory();
     const settle: Settle = (error, response, stream) => {
-      if (error === undefined && response !== undefined && stream !== undefined) {
+      const isAnswered = error === undefined && response !== undefined && stream !== undefined;
+      if (isAnswered && (first.consistency === "strict" || stream.zonesVersion <= zonesVersion)) {
         resolve({ response, stream, owner: this.#failover.clusterOf(policy) });
       } else {
-        const begun = { steps, outcome: { error, response, stream } };
-        resolve(this.readUntil(plan, reading, deadlineAtMs, begun));
+        const outcome = this.#outcomeOf(first, reading, limits, { error, response, stream });
+        resolve(this.readUntil(plan, reading, deadlineAtMs, { steps, outcome }));
       }
     };
     this.#submit(first, policy, reading, limits, settle);
@@ -181,7 +185,7 @@ export class ReadRunner {
     reading: Reading,
     deadlineAtMs: number,
     behind: number = 0,
-    begun?: Outcome,
+    begun?: Begun["outcome"],
   ): Promise<Answer | MeridianError> {
     const { runtime } = this.#context;
     let first = begun;
@@ -194,12 +198,11 @@ export class ReadRunner {
     for (let step = open[0]; step !== undefined; step = open[0]) {
       open = open.slice(1);
       const limits = this.#limitsOf(1 + open.length + behind, deadlineAtMs, policy);
-      const outcome = first ?? (await this.#ask(step, policy, reading, limits));
+      const outcome = await (first ?? this.#ask(step, policy, reading, limits));
       first = undefined;
-      const { response, stream } = outcome;
-      if (outcome.error === undefined && response !== undefined && stream !== undefined) {
-        return { response, stream, owner };
-      }
+      if (this.#isTooWeak(step, policy, reading, outcome))
+        return new MeridianError("MOVED", `the zone of ${reading.path} has changed`);
+      if (isAnswer(outcome)) return { response: outcome.response, stream: outcome.stream, owner };
       const error = errorAt(step, outcome.error ?? unanswered());
       failure = worse(failure, error);
       if (!passedOn.has(error.code) || !mayResend(allowanceOf(call, runtime))) break;
@@ -217,10 +220,34 @@ export class ReadRunner {
     return failure ?? unheld(reading.path);
   }
 
+  /** Whether a read has got its level from a zone table that has since been replaced. */
+  #isTooWeak(step: Step, policy: ZonePolicy, reading: Reading, { error }: Outcome): boolean {
+    const { path, consistency, isOfOwner } = reading;
+    if (step.consistency === "strict" || consistency !== undefined || isOfOwner === true)
+      return false;
+    const now = this.#context.directory().zones.policyOf(path);
+    return showsData(error) && defaultConsistency(now) !== defaultConsistency(policy);
+  }
+
+  /** A step's outcome, once the client has the node's zone table. An owner needs no such check. */
+  #outcomeOf(
+    step: Step,
+    { signal }: Reading,
+    { deadlineAtMs }: StepLimits,
+    outcome: Outcome & { readonly stream: NodeStream | undefined },
+  ): Begun["outcome"] {
+    const { stream, error } = outcome;
+    if (stream === undefined || step.consistency === "strict" || !showsData(error)) return outcome;
+    if (stream.zonesVersion <= (this.#context.directory().zonesVersion ?? 0)) return outcome;
+    return withTableOf(stream, outcome, { deadlineAtMs, signal }, this.#context);
+  }
+
   /** Sends a request to one destination. Never rejects. */
   #ask(step: Step, policy: ZonePolicy, reading: Reading, limits: StepLimits): Promise<Outcome> {
     return new Promise((resolve) => {
-      const settle: Settle = (error, response, stream) => resolve({ error, response, stream });
+      const settle: Settle = (error, response, stream) => {
+        resolve(this.#outcomeOf(step, reading, limits, { error, response, stream }));
+      };
       this.#submit(step, policy, reading, limits, settle);
     });
   }
@@ -332,7 +359,7 @@ interface StepLimits {
 /** The steps of a plan, and the outcome of the first. */
 interface Begun {
   readonly steps: readonly Step[];
-  readonly outcome: Outcome;
+  readonly outcome: Outcome | Promise<Outcome>;
 }
 
 /** The cluster that a step asks, or "" for the edges or any other region. */
@@ -343,6 +370,11 @@ function clusterOf({ destination }: Step): string {
 /** Whether a refusal reports a move. A region also says MOVED to leave a read to the owner. */
 function isMove({ code }: MeridianError, { acceptsMirror }: Step): boolean {
   return code === "MOVED" && acceptsMirror !== true;
+}
+
+function isAnswer(outcome: Outcome): outcome is Outcome & Omit<Answer, "owner"> {
+  const { error, response, stream } = outcome;
+  return error === undefined && response !== undefined && stream !== undefined;
 }
 
 function showsData(error: MeridianError | undefined): boolean {

@@ -1,5 +1,6 @@
 import type { Directory, ReadConsistency } from "@meridian/routing";
 import type { OperationOptions } from "@meridian/wire";
+import type { Layout } from "@meridian/zones";
 import type { Marks } from "../causality/marks.ts";
 import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
@@ -22,6 +23,8 @@ export interface Pinned {
   readonly origins?: readonly string[] | undefined;
   /** Whether a write must not be provisional; see `writingAtHome`. */
   readonly atHomeOnly?: boolean | undefined;
+  /** For a write to a counter, a set or a map: it fails with STALE in a zone of another layout. */
+  readonly layout?: Layout | undefined;
 }
 
 /** A read request and its freshness requirements. */
@@ -55,6 +58,8 @@ export interface RouterContext {
   readonly hedgeMs: number | "auto" | undefined;
   directory(): Directory;
   refreshTopology(): Promise<void>;
+  /** Fetches a version of the zone table from the node at `address`, which has it. */
+  reachZones(version: number, address: string): void;
   /** Calls `listener` after each refresh, until the returned function is called. */
   listen(listener: () => void): () => void;
 }

@@ -1,5 +1,5 @@
 import { mayResend, type Trail } from "@meridian/routing";
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, ValueLayout } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Marks } from "../causality/marks.ts";
 import type { Settle } from "../connection/pending-request.ts";
@@ -36,6 +36,8 @@ export interface Owners {
   policyOf(path: string): ZonePolicy;
   ownerOf(path: string): string;
 }
+
+const layoutNumbers = { whole: ValueLayout.WHOLE, spread: ValueLayout.SPREAD };
 
 /** Maximum extension of a write's default deadline while large requests are being transferred. */
 const extensionMsMax = 60_000;
@@ -80,6 +82,8 @@ export class WriteRouter {
 
   /** Sends a write, or queues it behind the earlier ones of its zone. */
   send(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
+    const { layout } = asked.options;
+    if (layout !== undefined) asked.request.layout = layoutNumbers[layout];
     if (policy.isProvisional && this.#isOffered(policy, asked))
       return this.#sendToEither(policy, owner, asked);
     if (!this.isBusy(owner)) return this.#sendHome(policy, owner, asked);

@@ -84,6 +84,59 @@ func (Consistency) EnumDescriptor() ([]byte, []int) {
 	return file_meridian_v1_common_proto_rawDescGZIP(), []int{0}
 }
 
+// Where a zone stores a counter, a set or a map.
+type ValueLayout int32
+
+const (
+	// The write does not depend on the layout.
+	ValueLayout_VALUE_LAYOUT_UNSPECIFIED ValueLayout = 0
+	// In one znode: in strict and regional zones, and under the policies counter, set and map.
+	ValueLayout_VALUE_LAYOUT_WHOLE ValueLayout = 1
+	// In the children of one znode: in the other eventual zones.
+	ValueLayout_VALUE_LAYOUT_SPREAD ValueLayout = 2
+)
+
+// Enum value maps for ValueLayout.
+var (
+	ValueLayout_name = map[int32]string{
+		0: "VALUE_LAYOUT_UNSPECIFIED",
+		1: "VALUE_LAYOUT_WHOLE",
+		2: "VALUE_LAYOUT_SPREAD",
+	}
+	ValueLayout_value = map[string]int32{
+		"VALUE_LAYOUT_UNSPECIFIED": 0,
+		"VALUE_LAYOUT_WHOLE":       1,
+		"VALUE_LAYOUT_SPREAD":      2,
+	}
+)
+
+func (x ValueLayout) Enum() *ValueLayout {
+	p := new(ValueLayout)
+	*p = x
+	return p
+}
+
+func (x ValueLayout) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ValueLayout) Descriptor() protoreflect.EnumDescriptor {
+	return file_meridian_v1_common_proto_enumTypes[1].Descriptor()
+}
+
+func (ValueLayout) Type() protoreflect.EnumType {
+	return &file_meridian_v1_common_proto_enumTypes[1]
+}
+
+func (x ValueLayout) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ValueLayout.Descriptor instead.
+func (ValueLayout) EnumDescriptor() ([]byte, []int) {
+	return file_meridian_v1_common_proto_rawDescGZIP(), []int{1}
+}
+
 // A tier of the platform.
 type Tier int32
 
@@ -125,11 +178,11 @@ func (x Tier) String() string {
 }
 
 func (Tier) Descriptor() protoreflect.EnumDescriptor {
-	return file_meridian_v1_common_proto_enumTypes[1].Descriptor()
+	return file_meridian_v1_common_proto_enumTypes[2].Descriptor()
 }
 
 func (Tier) Type() protoreflect.EnumType {
-	return &file_meridian_v1_common_proto_enumTypes[1]
+	return &file_meridian_v1_common_proto_enumTypes[2]
 }
 
 func (x Tier) Number() protoreflect.EnumNumber {
@@ -138,7 +191,7 @@ func (x Tier) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Tier.Descriptor instead.
 func (Tier) EnumDescriptor() ([]byte, []int) {
-	return file_meridian_v1_common_proto_rawDescGZIP(), []int{1}
+	return file_meridian_v1_common_proto_rawDescGZIP(), []int{2}
 }
 
 // The stable error codes of the platform. Each comment gives the cause, then the remedy.
@@ -160,7 +213,8 @@ const (
 	ErrorCode_ERROR_CODE_NO_CHILDREN_FOR_EPHEMERALS ErrorCode = 5
 	// The path is invalid. The message names the rule that it breaks.
 	ErrorCode_ERROR_CODE_BAD_PATH ErrorCode = 6
-	// An argument is missing, unknown or out of range. The message names it.
+	// An argument is missing, unknown or out of range. Or the platform's state blocks an operator's
+	// request, as when a region does not confirm a zone change. The message names the cause.
 	ErrorCode_ERROR_CODE_BAD_ARGUMENTS ErrorCode = 7
 	// The data, path, message or transaction exceeds its size limit. Make it smaller, or split it.
 	ErrorCode_ERROR_CODE_TOO_LARGE ErrorCode = 8
@@ -299,11 +353,11 @@ func (x ErrorCode) String() string {
 }
 
 func (ErrorCode) Descriptor() protoreflect.EnumDescriptor {
-	return file_meridian_v1_common_proto_enumTypes[2].Descriptor()
+	return file_meridian_v1_common_proto_enumTypes[3].Descriptor()
 }
 
 func (ErrorCode) Type() protoreflect.EnumType {
-	return &file_meridian_v1_common_proto_enumTypes[2]
+	return &file_meridian_v1_common_proto_enumTypes[3]
 }
 
 func (x ErrorCode) Number() protoreflect.EnumNumber {
@@ -312,7 +366,7 @@ func (x ErrorCode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ErrorCode.Descriptor instead.
 func (ErrorCode) EnumDescriptor() ([]byte, []int) {
-	return file_meridian_v1_common_proto_rawDescGZIP(), []int{2}
+	return file_meridian_v1_common_proto_rawDescGZIP(), []int{3}
 }
 
 // A position in the history of one cluster. Within one incarnation, indexes only increase.
@@ -1646,7 +1700,11 @@ const file_meridian_v1_common_proto_rawDesc = "" +
 	"\x12CONSISTENCY_STRICT\x10\x01\x12\x18\n" +
 	"\x14CONSISTENCY_REGIONAL\x10\x02\x12\x18\n" +
 	"\x14CONSISTENCY_EVENTUAL\x10\x03\x12\x16\n" +
-	"\x12CONSISTENCY_QUORUM\x10\x04*O\n" +
+	"\x12CONSISTENCY_QUORUM\x10\x04*\\\n" +
+	"\vValueLayout\x12\x1c\n" +
+	"\x18VALUE_LAYOUT_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12VALUE_LAYOUT_WHOLE\x10\x01\x12\x17\n" +
+	"\x13VALUE_LAYOUT_SPREAD\x10\x02*O\n" +
 	"\x04Tier\x12\x14\n" +
 	"\x10TIER_UNSPECIFIED\x10\x00\x12\x0f\n" +
 	"\vTIER_GLOBAL\x10\x01\x12\x11\n" +
@@ -1698,43 +1756,44 @@ func file_meridian_v1_common_proto_rawDescGZIP() []byte {
 	return file_meridian_v1_common_proto_rawDescData
 }
 
-var file_meridian_v1_common_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_meridian_v1_common_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
 var file_meridian_v1_common_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_meridian_v1_common_proto_goTypes = []any{
 	(Consistency)(0),     // 0: meridian.v1.Consistency
-	(Tier)(0),            // 1: meridian.v1.Tier
-	(ErrorCode)(0),       // 2: meridian.v1.ErrorCode
-	(*Position)(nil),     // 3: meridian.v1.Position
-	(*Error)(nil),        // 4: meridian.v1.Error
-	(*Stat)(nil),         // 5: meridian.v1.Stat
-	(*FormerZxids)(nil),  // 6: meridian.v1.FormerZxids
-	(*Jump)(nil),         // 7: meridian.v1.Jump
-	(*VectorEntry)(nil),  // 8: meridian.v1.VectorEntry
-	(*AccessList)(nil),   // 9: meridian.v1.AccessList
-	(*AccessEntry)(nil),  // 10: meridian.v1.AccessEntry
-	(*Node)(nil),         // 11: meridian.v1.Node
-	(*Sibling)(nil),      // 12: meridian.v1.Sibling
-	(*ZoneMisfit)(nil),   // 13: meridian.v1.ZoneMisfit
-	(*ZoneMove)(nil),     // 14: meridian.v1.ZoneMove
-	(*RegionChange)(nil), // 15: meridian.v1.RegionChange
-	(*RegionMember)(nil), // 16: meridian.v1.RegionMember
-	(*GroupVoter)(nil),   // 17: meridian.v1.GroupVoter
-	nil,                  // 18: meridian.v1.ZoneMove.StoresEntry
-	nil,                  // 19: meridian.v1.RegionMember.AddressFromEntry
-	nil,                  // 20: meridian.v1.GroupVoter.AddressFromEntry
+	(ValueLayout)(0),     // 1: meridian.v1.ValueLayout
+	(Tier)(0),            // 2: meridian.v1.Tier
+	(ErrorCode)(0),       // 3: meridian.v1.ErrorCode
+	(*Position)(nil),     // 4: meridian.v1.Position
+	(*Error)(nil),        // 5: meridian.v1.Error
+	(*Stat)(nil),         // 6: meridian.v1.Stat
+	(*FormerZxids)(nil),  // 7: meridian.v1.FormerZxids
+	(*Jump)(nil),         // 8: meridian.v1.Jump
+	(*VectorEntry)(nil),  // 9: meridian.v1.VectorEntry
+	(*AccessList)(nil),   // 10: meridian.v1.AccessList
+	(*AccessEntry)(nil),  // 11: meridian.v1.AccessEntry
+	(*Node)(nil),         // 12: meridian.v1.Node
+	(*Sibling)(nil),      // 13: meridian.v1.Sibling
+	(*ZoneMisfit)(nil),   // 14: meridian.v1.ZoneMisfit
+	(*ZoneMove)(nil),     // 15: meridian.v1.ZoneMove
+	(*RegionChange)(nil), // 16: meridian.v1.RegionChange
+	(*RegionMember)(nil), // 17: meridian.v1.RegionMember
+	(*GroupVoter)(nil),   // 18: meridian.v1.GroupVoter
+	nil,                  // 19: meridian.v1.ZoneMove.StoresEntry
+	nil,                  // 20: meridian.v1.RegionMember.AddressFromEntry
+	nil,                  // 21: meridian.v1.GroupVoter.AddressFromEntry
 }
 var file_meridian_v1_common_proto_depIdxs = []int32{
-	2,  // 0: meridian.v1.Error.code:type_name -> meridian.v1.ErrorCode
-	8,  // 1: meridian.v1.Stat.vector:type_name -> meridian.v1.VectorEntry
-	6,  // 2: meridian.v1.Stat.former:type_name -> meridian.v1.FormerZxids
-	10, // 3: meridian.v1.AccessList.entries:type_name -> meridian.v1.AccessEntry
-	5,  // 4: meridian.v1.Node.stat:type_name -> meridian.v1.Stat
-	12, // 5: meridian.v1.Node.siblings:type_name -> meridian.v1.Sibling
-	2,  // 6: meridian.v1.Node.withheld:type_name -> meridian.v1.ErrorCode
-	3,  // 7: meridian.v1.ZoneMove.kept:type_name -> meridian.v1.Position
-	18, // 8: meridian.v1.ZoneMove.stores:type_name -> meridian.v1.ZoneMove.StoresEntry
-	19, // 9: meridian.v1.RegionMember.address_from:type_name -> meridian.v1.RegionMember.AddressFromEntry
-	20, // 10: meridian.v1.GroupVoter.address_from:type_name -> meridian.v1.GroupVoter.AddressFromEntry
+	3,  // 0: meridian.v1.Error.code:type_name -> meridian.v1.ErrorCode
+	9,  // 1: meridian.v1.Stat.vector:type_name -> meridian.v1.VectorEntry
+	7,  // 2: meridian.v1.Stat.former:type_name -> meridian.v1.FormerZxids
+	11, // 3: meridian.v1.AccessList.entries:type_name -> meridian.v1.AccessEntry
+	6,  // 4: meridian.v1.Node.stat:type_name -> meridian.v1.Stat
+	13, // 5: meridian.v1.Node.siblings:type_name -> meridian.v1.Sibling
+	3,  // 6: meridian.v1.Node.withheld:type_name -> meridian.v1.ErrorCode
+	4,  // 7: meridian.v1.ZoneMove.kept:type_name -> meridian.v1.Position
+	19, // 8: meridian.v1.ZoneMove.stores:type_name -> meridian.v1.ZoneMove.StoresEntry
+	20, // 9: meridian.v1.RegionMember.address_from:type_name -> meridian.v1.RegionMember.AddressFromEntry
+	21, // 10: meridian.v1.GroupVoter.address_from:type_name -> meridian.v1.GroupVoter.AddressFromEntry
 	11, // [11:11] is the sub-list for method output_type
 	11, // [11:11] is the sub-list for method input_type
 	11, // [11:11] is the sub-list for extension type_name
@@ -1752,7 +1811,7 @@ func file_meridian_v1_common_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_common_proto_rawDesc), len(file_meridian_v1_common_proto_rawDesc)),
-			NumEnums:      3,
+			NumEnums:      4,
 			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,

@@ -432,6 +432,9 @@ type Request struct {
 	// Writes on a stream only: ties a write to a provisional zone to the copy that its client may
 	// offer to its region with `provisional`. At most one of the two takes effect.
 	Identity *WriteIdentity `protobuf:"bytes,101,opt,name=identity,proto3" json:"identity,omitempty"`
+	// Writes on a stream only: the layout that an update of a counter, a set or a map assumes. The
+	// write fails with STALE if its zone has the other.
+	Layout ValueLayout `protobuf:"varint,103,opt,name=layout,proto3,enum=meridian.v1.ValueLayout" json:"layout,omitempty"`
 	// The operation to execute.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -590,6 +593,13 @@ func (x *Request) GetIdentity() *WriteIdentity {
 		return x.Identity
 	}
 	return nil
+}
+
+func (x *Request) GetLayout() ValueLayout {
+	if x != nil {
+		return x.Layout
+	}
+	return ValueLayout_VALUE_LAYOUT_UNSPECIFIED
 }
 
 func (x *Request) GetOperation() isRequest_Operation {
@@ -6043,7 +6053,7 @@ var File_meridian_v1_coordination_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
-	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xb6\x10\n" +
+	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xe8\x10\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x1f\n" +
@@ -6059,7 +6069,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"then_watch\x18Z \x01(\v2\x12.meridian.v1.WatchR\tthenWatch\x12%\n" +
 	"\x0eaccepts_mirror\x18c \x01(\bR\racceptsMirror\x126\n" +
-	"\bidentity\x18e \x01(\v2\x1a.meridian.v1.WriteIdentityR\bidentity\x12-\n" +
+	"\bidentity\x18e \x01(\v2\x1a.meridian.v1.WriteIdentityR\bidentity\x120\n" +
+	"\x06layout\x18g \x01(\x0e2\x18.meridian.v1.ValueLayoutR\x06layout\x12-\n" +
 	"\x06create\x18\n" +
 	" \x01(\v2\x13.meridian.v1.CreateH\x00R\x06create\x12(\n" +
 	"\x03set\x18\v \x01(\v2\x14.meridian.v1.SetDataH\x00R\x03set\x12-\n" +
@@ -6598,142 +6609,144 @@ var file_meridian_v1_coordination_proto_goTypes = []any{
 	(*ZoneLease)(nil),       // 72: meridian.v1.ZoneLease
 	(Consistency)(0),        // 73: meridian.v1.Consistency
 	(*Position)(nil),        // 74: meridian.v1.Position
-	(*AccessList)(nil),      // 75: meridian.v1.AccessList
-	(Tier)(0),               // 76: meridian.v1.Tier
-	(*Jump)(nil),            // 77: meridian.v1.Jump
-	(*Error)(nil),           // 78: meridian.v1.Error
-	(*Node)(nil),            // 79: meridian.v1.Node
-	(*Stat)(nil),            // 80: meridian.v1.Stat
-	(*ZoneMisfit)(nil),      // 81: meridian.v1.ZoneMisfit
-	(ErrorCode)(0),          // 82: meridian.v1.ErrorCode
-	(*RegionMember)(nil),    // 83: meridian.v1.RegionMember
-	(*GroupVoter)(nil),      // 84: meridian.v1.GroupVoter
-	(*ZoneMove)(nil),        // 85: meridian.v1.ZoneMove
-	(*RegionChange)(nil),    // 86: meridian.v1.RegionChange
+	(ValueLayout)(0),        // 75: meridian.v1.ValueLayout
+	(*AccessList)(nil),      // 76: meridian.v1.AccessList
+	(Tier)(0),               // 77: meridian.v1.Tier
+	(*Jump)(nil),            // 78: meridian.v1.Jump
+	(*Error)(nil),           // 79: meridian.v1.Error
+	(*Node)(nil),            // 80: meridian.v1.Node
+	(*Stat)(nil),            // 81: meridian.v1.Stat
+	(*ZoneMisfit)(nil),      // 82: meridian.v1.ZoneMisfit
+	(ErrorCode)(0),          // 83: meridian.v1.ErrorCode
+	(*RegionMember)(nil),    // 84: meridian.v1.RegionMember
+	(*GroupVoter)(nil),      // 85: meridian.v1.GroupVoter
+	(*ZoneMove)(nil),        // 86: meridian.v1.ZoneMove
+	(*RegionChange)(nil),    // 87: meridian.v1.RegionChange
 }
 var file_meridian_v1_coordination_proto_depIdxs = []int32{
 	73,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
 	74,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
 	37,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
 	7,   // 3: meridian.v1.Request.identity:type_name -> meridian.v1.WriteIdentity
-	21,  // 4: meridian.v1.Request.create:type_name -> meridian.v1.Create
-	26,  // 5: meridian.v1.Request.set:type_name -> meridian.v1.SetData
-	27,  // 6: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
-	29,  // 7: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
-	32,  // 8: meridian.v1.Request.get:type_name -> meridian.v1.Get
-	33,  // 9: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
-	34,  // 10: meridian.v1.Request.children:type_name -> meridian.v1.Children
-	36,  // 11: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
-	37,  // 12: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
-	38,  // 13: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
-	39,  // 14: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
-	20,  // 15: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
-	19,  // 16: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
-	22,  // 17: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
-	23,  // 18: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
-	24,  // 19: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
-	25,  // 20: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
-	18,  // 21: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
-	17,  // 22: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
-	15,  // 23: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
-	11,  // 24: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
-	13,  // 25: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
-	65,  // 26: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
-	66,  // 27: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
-	68,  // 28: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
-	8,   // 29: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
-	9,   // 30: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
-	10,  // 31: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
-	70,  // 32: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
-	7,   // 33: meridian.v1.Request.claim_write:type_name -> meridian.v1.WriteIdentity
-	74,  // 34: meridian.v1.WriteIdentity.after:type_name -> meridian.v1.Position
-	0,   // 35: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
-	12,  // 36: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
-	16,  // 37: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
-	16,  // 38: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
-	1,   // 39: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
-	75,  // 40: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
-	75,  // 41: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
-	30,  // 42: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
-	28,  // 43: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
-	21,  // 44: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
-	26,  // 45: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
-	27,  // 46: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
-	31,  // 47: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
-	35,  // 48: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
-	2,   // 49: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
-	74,  // 50: meridian.v1.Watch.from:type_name -> meridian.v1.Position
-	3,   // 51: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
-	76,  // 52: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
-	14,  // 53: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
-	77,  // 54: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
-	78,  // 55: meridian.v1.Response.error:type_name -> meridian.v1.Error
-	74,  // 56: meridian.v1.Response.positions:type_name -> meridian.v1.Position
-	73,  // 57: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
-	79,  // 58: meridian.v1.Response.node:type_name -> meridian.v1.Node
-	54,  // 59: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
-	55,  // 60: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
-	56,  // 61: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
-	46,  // 62: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
-	44,  // 63: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
-	48,  // 64: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
-	52,  // 65: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
-	53,  // 66: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
-	49,  // 67: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
-	50,  // 68: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
-	42,  // 69: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
-	14,  // 70: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
-	67,  // 71: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
-	71,  // 72: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
-	43,  // 73: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
-	78,  // 74: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
-	79,  // 75: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
-	55,  // 76: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
-	45,  // 77: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
-	47,  // 78: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
-	75,  // 79: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
-	80,  // 80: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
-	81,  // 81: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
-	51,  // 82: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
-	69,  // 83: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
-	80,  // 84: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
-	79,  // 85: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
-	80,  // 86: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
-	57,  // 87: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
-	79,  // 88: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
-	82,  // 89: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
-	4,   // 90: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
-	59,  // 91: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
-	74,  // 92: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
-	78,  // 93: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
-	5,   // 94: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
-	80,  // 95: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
-	74,  // 96: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
-	73,  // 97: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
-	74,  // 98: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
-	6,   // 99: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
-	60,  // 100: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
-	41,  // 101: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
-	40,  // 102: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
-	37,  // 103: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
-	60,  // 104: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
-	58,  // 105: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
-	83,  // 106: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
-	84,  // 107: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
-	78,  // 108: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
-	85,  // 109: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
-	86,  // 110: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
-	80,  // 111: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
-	72,  // 112: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
-	61,  // 113: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
-	63,  // 114: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
-	62,  // 115: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
-	64,  // 116: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
-	115, // [115:117] is the sub-list for method output_type
-	113, // [113:115] is the sub-list for method input_type
-	113, // [113:113] is the sub-list for extension type_name
-	113, // [113:113] is the sub-list for extension extendee
-	0,   // [0:113] is the sub-list for field type_name
+	75,  // 4: meridian.v1.Request.layout:type_name -> meridian.v1.ValueLayout
+	21,  // 5: meridian.v1.Request.create:type_name -> meridian.v1.Create
+	26,  // 6: meridian.v1.Request.set:type_name -> meridian.v1.SetData
+	27,  // 7: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
+	29,  // 8: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
+	32,  // 9: meridian.v1.Request.get:type_name -> meridian.v1.Get
+	33,  // 10: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
+	34,  // 11: meridian.v1.Request.children:type_name -> meridian.v1.Children
+	36,  // 12: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
+	37,  // 13: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
+	38,  // 14: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
+	39,  // 15: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
+	20,  // 16: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
+	19,  // 17: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
+	22,  // 18: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
+	23,  // 19: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
+	24,  // 20: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
+	25,  // 21: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
+	18,  // 22: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
+	17,  // 23: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
+	15,  // 24: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
+	11,  // 25: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
+	13,  // 26: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
+	65,  // 27: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
+	66,  // 28: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
+	68,  // 29: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
+	8,   // 30: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
+	9,   // 31: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
+	10,  // 32: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
+	70,  // 33: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
+	7,   // 34: meridian.v1.Request.claim_write:type_name -> meridian.v1.WriteIdentity
+	74,  // 35: meridian.v1.WriteIdentity.after:type_name -> meridian.v1.Position
+	0,   // 36: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
+	12,  // 37: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
+	16,  // 38: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
+	16,  // 39: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
+	1,   // 40: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
+	76,  // 41: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
+	76,  // 42: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
+	30,  // 43: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
+	28,  // 44: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
+	21,  // 45: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
+	26,  // 46: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
+	27,  // 47: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
+	31,  // 48: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
+	35,  // 49: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
+	2,   // 50: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
+	74,  // 51: meridian.v1.Watch.from:type_name -> meridian.v1.Position
+	3,   // 52: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
+	77,  // 53: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
+	14,  // 54: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
+	78,  // 55: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
+	79,  // 56: meridian.v1.Response.error:type_name -> meridian.v1.Error
+	74,  // 57: meridian.v1.Response.positions:type_name -> meridian.v1.Position
+	73,  // 58: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
+	80,  // 59: meridian.v1.Response.node:type_name -> meridian.v1.Node
+	54,  // 60: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
+	55,  // 61: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
+	56,  // 62: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
+	46,  // 63: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
+	44,  // 64: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
+	48,  // 65: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
+	52,  // 66: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
+	53,  // 67: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
+	49,  // 68: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
+	50,  // 69: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
+	42,  // 70: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
+	14,  // 71: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
+	67,  // 72: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
+	71,  // 73: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
+	43,  // 74: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
+	79,  // 75: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
+	80,  // 76: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
+	55,  // 77: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
+	45,  // 78: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
+	47,  // 79: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
+	76,  // 80: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
+	81,  // 81: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
+	82,  // 82: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
+	51,  // 83: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
+	69,  // 84: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
+	81,  // 85: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
+	80,  // 86: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
+	81,  // 87: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
+	57,  // 88: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
+	80,  // 89: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
+	83,  // 90: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
+	4,   // 91: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
+	59,  // 92: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
+	74,  // 93: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
+	79,  // 94: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
+	5,   // 95: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
+	81,  // 96: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
+	74,  // 97: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
+	73,  // 98: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
+	74,  // 99: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
+	6,   // 100: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
+	60,  // 101: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
+	41,  // 102: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
+	40,  // 103: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
+	37,  // 104: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
+	60,  // 105: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
+	58,  // 106: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
+	84,  // 107: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
+	85,  // 108: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
+	79,  // 109: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
+	86,  // 110: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
+	87,  // 111: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
+	81,  // 112: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
+	72,  // 113: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
+	61,  // 114: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
+	63,  // 115: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
+	62,  // 116: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
+	64,  // 117: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
+	116, // [116:118] is the sub-list for method output_type
+	114, // [114:116] is the sub-list for method input_type
+	114, // [114:114] is the sub-list for extension type_name
+	114, // [114:114] is the sub-list for extension extendee
+	0,   // [0:114] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_coordination_proto_init() }

@@ -28,6 +28,7 @@ import { refuseLacking } from "../writes/write-check.ts";
 import type { UnnumberedOutcome, Writes } from "../writes/writes.ts";
 import { requestDigests } from "./call-digests.ts";
 import type { PlainSessions, SessionUse } from "./plain-sessions.ts";
+import { type Layout, layoutOf } from "@meridian/zones";
 
 /** A write of a plain call. Without a session or a request id, that field is empty. */
 export interface PlainWrite extends SessionUse {
@@ -156,7 +157,8 @@ export class PlainWrites {
         : (this.#writes.check(operation, principal) ??
           (await this.#sessions.ownerFor(writtenPaths(operation), write)));
     if (typeof owner === "object") return { kind: "refused", refusal: owner };
-    const proposed = { operation, identities, region, traceparent, owner, request, ticket };
+    const layout = assumedLayout(write);
+    const proposed = { operation, identities, region, traceparent, owner, request, ticket, layout };
     const source = { client: principal, isDropped: write.isGone, isForwarded: write.isForwarded };
     return await new Promise((done) => {
       this.#writes.propose({ ...proposed, ...source }, deadlineAtMs, done);
@@ -236,8 +238,7 @@ function mayResend({ isForwarded, isGone }: PlainWrite): boolean {
  * each region counts in a child of its own, as in the SDK.
  */
 export function additionOf({ path, amount }: IAddition, tree: Tree): Operation {
-  const { consistency, conflict } = tree.ownership(path).zone;
-  const isShared = consistency === "eventual" && conflict !== "counter";
+  const isShared = layoutOf(tree.ownership(path).zone) === "spread";
   return {
     kind: "create",
     path: isShared ? `${path}/${tree.cluster}` : path,
@@ -247,4 +248,10 @@ export function additionOf({ path, amount }: IAddition, tree: Tree): Operation {
     parents: true,
     isAddition: true,
   };
+}
+
+/** The layout for which `additionOf` has made a write. The log may hold a newer zone table. */
+function assumedLayout({ request: { addition }, operation }: PlainWrite): Layout | undefined {
+  if (addition === undefined) return undefined;
+  return writtenPaths(operation)[0] === addition.path ? "whole" : "spread";
 }

@@ -39,6 +39,7 @@ import {
 } from "./change-codec.ts";
 import { encodeAccess } from "../reads/read-access.ts";
 import { encodeValues, valuesOf } from "./value-codec.ts";
+import { encodeLayout, layouts } from "./layout-codec.ts";
 
 /** The log's cache, the tree and its history all keep slices of the newest commands. */
 const pool = new BytePool();
@@ -49,7 +50,7 @@ const pool = new BytePool();
 export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
-  const { identities, decided, identity } = command;
+  const { identities, decided, identity, layout } = command;
   const tracksConflicts = command.hasEarlierMerges !== true;
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   const call = callOf(command);
@@ -61,7 +62,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps, guards].includes(
     true,
   );
-  if (isRare || (decided ?? call ?? identity) !== undefined) {
+  if (isRare || (decided ?? call ?? identity ?? layout) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     const rare = {
       tracksConflicts,
@@ -73,6 +74,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
       decided,
       call,
       identity,
+      layout: encodeLayout(layout),
     };
     return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
@@ -125,7 +127,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
   const stepped = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
   const command = message.copiesCounters ? { ...stepped, copiesCounters: true } : stepped;
-  return withEarlierRules(command, message);
+  if (!message.layout) return withEarlierRules(command, message);
+  return withEarlierRules({ ...command, layout: layouts[message.layout] }, message);
 }
 
 /** Marks a command whose entry lacks a flag that this release would have set. */

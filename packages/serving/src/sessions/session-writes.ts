@@ -27,6 +27,7 @@ import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts"
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
 import { MovedWrites } from "./moved-writes.ts";
 import type { SessionOrder } from "./session-order.ts";
+import { layouts } from "../codec/layout-codec.ts";
 
 /** The dependencies of `SessionWrites`. */
 export interface WritingNode {
@@ -170,6 +171,7 @@ export class SessionWrites {
       attachment,
       identities: caller.identities,
       identity: request.identity,
+      layout: layouts[request.layout],
       operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
     const ordinal = this.#order.begin();

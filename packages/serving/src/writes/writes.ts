@@ -46,7 +46,7 @@ const freeCharge: ReturnType<WriteCharge> = { borrow: () => true, release: () =>
 /** A write without a session, and the caller's region. */
 export interface UnnumberedWrite extends Pick<
   Command,
-  "operation" | "identities" | "owner" | "request"
+  "operation" | "identities" | "owner" | "request" | "layout"
 > {
   readonly region: string;
   /** See `GatedWrite.isOwn`. */
@@ -422,9 +422,19 @@ export class Writes {
   }
 
   #commandOf(write: Omit<UnnumberedWrite, "region">, sequence: number): Command {
-    const { operation, identities = [], owner, request } = write;
+    const { operation, identities = [], owner, request, layout } = write;
     const timeMs = this.wallMs();
-    return { session: 0, sequence, acknowledged: 0, timeMs, identities, owner, request, operation };
+    return {
+      session: 0,
+      sequence,
+      acknowledged: 0,
+      timeMs,
+      identities,
+      owner,
+      request,
+      layout,
+      operation,
+    };
   }
 
   #submit(

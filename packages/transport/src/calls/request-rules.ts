@@ -15,7 +15,8 @@ type Qualifier =
   | "region"
   | "thenWatch"
   | "acceptsMirror"
-  | "identity";
+  | "identity"
+  | "layout";
 
 /** The name of an operation in `Request`. */
 export type RequestKind = Exclude<keyof IRequest, Qualifier>;

@@ -1,10 +1,12 @@
-import { concurrentValues, keepsSiblings, unfitData } from "@meridian/merge";
+import { concurrentValues, keepsSiblings, unfitData, utf8Text } from "@meridian/merge";
 import {
   type ChangedRange,
   concernsData,
   expandPrefix,
   globalCluster,
   isWithin,
+  layoutOf,
+  nameOf,
   numbersOf,
   type Ownership,
   parentOf,
@@ -89,7 +91,7 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
       }
       size.nodes += 1;
       size.bytes += node.dataLength;
-      const reason = misfits.length < violationsMax ? reasonOf(range, node) : undefined;
+      const reason = misfits.length < violationsMax ? reasonOf(state, range, node) : undefined;
       if (reason !== undefined) misfits.push({ path: node.path, reason });
     }
     const used = [path, ...size.roots.map((it) => it.path)].map((it) => usedIndexAt(state, it));
@@ -170,6 +172,7 @@ export function isHandedOver({ path }: Znode, to: string | undefined): boolean {
 }
 
 function reasonOf(
+  state: State,
   { condition, before, after, writers }: ChangedRange,
   node: Znode,
 ): string | undefined {
@@ -184,7 +187,11 @@ function reasonOf(
         "first add the new regions to the residency, then remove the old ones"
       );
     case "reread":
-      return unfitData(after.zone.conflict, node.data) ?? misreadingOf(before, node);
+      return (
+        unfitData(after.zone.conflict, node.data) ??
+        misreadingOf(before, node) ??
+        (layoutOf(before.zone) === "spread" ? hiddenPart(state, after, node) : undefined)
+      );
   }
 }
 
@@ -195,4 +202,21 @@ function misreadingOf({ cluster, zone }: Ownership, node: Znode): string | undef
     return "all but one of its siblings would be lost: resolve them first";
   const misread = node.dataLength === 0 ? undefined : misreadings[zone.conflict];
   return misread && `${misread} under another conflict policy: delete it, or keep this one`;
+}
+
+/**
+ * Why a child of a spread counter or set must not stay: the new policy's readers look only at its
+ * parent. A region's share has that region's name, and an element its own text as its name.
+ */
+function hiddenPart({ regions }: State, { zone }: Ownership, node: Znode): string | undefined {
+  if (node.dataLength === 0) return undefined;
+  const name = nameOf(node.path);
+  const { conflict } = zone;
+  const isPart =
+    conflict === "counter"
+      ? regions.includes(name)
+      : conflict === "set" && name === encodeURIComponent(utf8Text(node.data));
+  if (!isPart) return undefined;
+  const whole = `the ${conflict} at ${parentOf(node.path)}`;
+  return `${whole} would lose it under the policy ${conflict}: delete it, or keep this policy`;
 }

@@ -29,6 +29,18 @@ export const Consistency = {
 /** A value of Consistency. Decoded fields may contain other values from newer senders. */
 export type Consistency = (typeof Consistency)[keyof typeof Consistency];
 
+/** Where a zone stores a counter, a set or a map. */
+export const ValueLayout = {
+  /** The write does not depend on the layout. */
+  UNSPECIFIED: 0,
+  /** In one znode: in strict and regional zones, and under the policies counter, set and map. */
+  WHOLE: 1,
+  /** In the children of one znode: in the other eventual zones. */
+  SPREAD: 2,
+} as const;
+/** A value of ValueLayout. Decoded fields may contain other values from newer senders. */
+export type ValueLayout = (typeof ValueLayout)[keyof typeof ValueLayout];
+
 /** A tier of the platform. */
 export const Tier = {
   /** Unknown. */
@@ -62,7 +74,10 @@ export const ErrorCode = {
   NO_CHILDREN_FOR_EPHEMERALS: 5,
   /** The path is invalid. The message names the rule that it breaks. */
   BAD_PATH: 6,
-  /** An argument is missing, unknown or out of range. The message names it. */
+  /**
+   * An argument is missing, unknown or out of range. Or the platform's state blocks an operator's
+   * request, as when a region does not confirm a zone change. The message names the cause.
+   */
   BAD_ARGUMENTS: 7,
   /** The data, path, message or transaction exceeds its size limit. Make it smaller, or split it. */
   TOO_LARGE: 8,

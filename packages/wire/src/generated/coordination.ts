@@ -520,6 +520,11 @@ export interface IRequest {
    * offer to its region with `provisional`. At most one of the two takes effect.
    */
   readonly identity: IWriteIdentity | undefined;
+  /**
+   * Writes on a stream only: the layout that an update of a counter, a set or a map assumes. The
+   * write fails with STALE if its zone has the other.
+   */
+  readonly layout: number;
   /** Creates a znode. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a znode. */
@@ -643,6 +648,9 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     const start = w.begin(810);
     writeWriteIdentity(m.identity, w);
     w.end(start);
+  }
+  if (m.layout !== undefined && m.layout !== 0) {
+    w.uint32(824, m.layout);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -812,6 +820,7 @@ export function readRequest(r: Reader): IRequest {
   let thenWatchValue: IWatch | undefined;
   let acceptsMirrorValue = false;
   let identityValue: IWriteIdentity | undefined;
+  let layoutValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -853,6 +862,9 @@ export function readRequest(r: Reader): IRequest {
         break;
       case 810:
         identityValue = readNested(r, readWriteIdentity);
+        break;
+      case 824:
+        layoutValue = r.uint32();
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -993,6 +1005,7 @@ export function readRequest(r: Reader): IRequest {
       thenWatch: thenWatchValue,
       acceptsMirror: acceptsMirrorValue,
       identity: identityValue,
+      layout: layoutValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -1019,6 +1032,7 @@ export function readRequest(r: Reader): IRequest {
     thenWatch: thenWatchValue,
     acceptsMirror: acceptsMirrorValue,
     identity: identityValue,
+    layout: layoutValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,

@@ -223,6 +223,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     thenWatch: m.thenWatch && fillWatch(m.thenWatch),
     acceptsMirror: m.acceptsMirror ?? false,
     identity: m.identity && fillWriteIdentity(m.identity),
+    layout: m.layout === undefined ? 0 : integerWithin(m.layout, 0, 0xffff_ffff),
     create: m.create && fillCreate(m.create),
     set: m.set && fillSetData(m.set),
     delete: m.delete && fillDelete(m.delete),

@@ -302,6 +302,7 @@ export {
 } from "./changes.ts";
 export {
   Consistency,
+  ValueLayout,
   Tier,
   ErrorCode,
   Position,

@@ -340,6 +340,8 @@ export interface ICommand {
   readonly copiesCounters: boolean;
   /** A create with `parents` needs the permission to create below its nearest existing ancestor. */
   readonly guardsAncestors: boolean;
+  /** The write has no effect if its zone has another layout. */
+  readonly layout: number;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -461,6 +463,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.guardsAncestors !== undefined && m.guardsAncestors !== false) {
     w.bool(1208, m.guardsAncestors);
+  }
+  if (m.layout !== undefined && m.layout !== 0) {
+    w.uint32(1224, m.layout);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -625,6 +630,7 @@ export function readCommand(r: Reader): ICommand {
   let parsesIpv6Value = false;
   let copiesCountersValue = false;
   let guardsAncestorsValue = false;
+  let layoutValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -681,6 +687,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 1208:
         guardsAncestorsValue = r.uint32() !== 0;
+        break;
+      case 1224:
+        layoutValue = r.uint32();
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -818,6 +827,7 @@ export function readCommand(r: Reader): ICommand {
       parsesIpv6: parsesIpv6Value,
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
+      layout: layoutValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -840,6 +850,7 @@ export function readCommand(r: Reader): ICommand {
       parsesIpv6: parsesIpv6Value,
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
+      layout: layoutValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -875,6 +886,7 @@ export function readCommand(r: Reader): ICommand {
     parsesIpv6: parsesIpv6Value,
     copiesCounters: copiesCountersValue,
     guardsAncestors: guardsAncestorsValue,
+    layout: layoutValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,

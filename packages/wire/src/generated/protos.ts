@@ -1226,6 +1226,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 CONSISTENCY_QUORUM: 4,
               },
             },
+            ValueLayout: {
+              values: {
+                VALUE_LAYOUT_UNSPECIFIED: 0,
+                VALUE_LAYOUT_WHOLE: 1,
+                VALUE_LAYOUT_SPREAD: 2,
+              },
+            },
             Tier: {
               values: { TIER_UNSPECIFIED: 0, TIER_GLOBAL: 1, TIER_REGIONAL: 2, TIER_EDGE: 3 },
             },
@@ -1522,6 +1529,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 thenWatch: { type: "Watch", id: 90, protoName: "then_watch" },
                 acceptsMirror: { type: "bool", id: 99, protoName: "accepts_mirror" },
                 identity: { type: "WriteIdentity", id: 101 },
+                layout: { type: "ValueLayout", id: 103 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -2707,6 +2715,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 parsesIpv6: { type: "bool", id: 76, protoName: "parses_ipv6" },
                 copiesCounters: { type: "bool", id: 152, protoName: "copies_counters" },
                 guardsAncestors: { type: "bool", id: 151, protoName: "guards_ancestors" },
+                layout: { type: "ValueLayout", id: 153 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },

@@ -45,7 +45,9 @@ export class Barrier extends Recipe {
     this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    await untilWritten(this.context, signal, () => ensureAbsent(this.context, this.path, signal));
+    await untilWritten(this.context, signal, () =>
+      ensureAbsent(this.context, this.path, { signal }),
+    );
   }
 
   /** Whether the barrier is currently raised. */

@@ -8,7 +8,7 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
-import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
+import { mayBeProvisional, refusalOf, requireUse } from "../waiting/zone-use.ts";
 import { CounterState } from "./counter-state.ts";
 
 /** Computes a new value from the current one, or returns undefined to leave it unchanged. */
@@ -208,11 +208,15 @@ export class CounterWriter {
     this.#base = undefined;
     // Another region cannot tell whether an attempt was counted, nor keep it from counting.
     if (attempts.some((each) => !isSame(each.place, place))) return "untellable";
+    // The zone may have changed since the update was queued.
+    if (attempts.length === 0) requireUse(this.#renewing.context, this.#path, use);
     const isEither = mayBeProvisional(this.#renewing.context, this.#path, use);
     const isKnown = known !== undefined && isSame(known.place, place) && attempts.length === 0;
     const base = isKnown ? known : await this.#read(place, isEither ? batch : undefined);
     const done = this.#settled(attempts, base, operation);
     if (done !== undefined) return done;
+    // The read may have brought a newer zone table.
+    if (place.path !== this.#place.path) return undefined;
     // While a write is in doubt, its updates stay together: a retry must write the same value.
     const isInDoubt = attempts.length > 0;
     if (!isInDoubt) batch.requests = batch.requests.filter(isOpen);
@@ -282,7 +286,8 @@ export class CounterWriter {
     const { place, state, version } = base;
     const next = state.after(value, this.#writer, operation, version + 1);
     const text = this.#isPlain ? String(value) : next.encode();
-    const how = { ...given, pinned: place.pinned };
+    const layout = place.path === this.#path ? "whole" : "spread";
+    const how = { ...given, pinned: place.pinned, layout } as const;
     const written =
       version === -1
         ? await client.create(place.path, text, { ...how, parents: true })

@@ -1,8 +1,8 @@
 import { hasCode, MeridianError } from "@meridian/wire";
-import type { Use } from "@meridian/zones";
+import { type Layout, layoutOf, parentOf, type Use } from "@meridian/zones";
 import type { Done, NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { needsAcks } from "../waiting/acknowledged.ts";
+import { ensureAbsent, needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { mayPass } from "../waiting/retry.ts";
@@ -16,10 +16,16 @@ const conflictMs = 4;
 /** Computes a node's new text from its current text, or returns undefined to leave it unchanged. */
 type Edit = (text: string) => string | undefined;
 
-/** An edit of a node, and the row of the table of behaviours that it follows. */
-export interface Editing {
+/** The node that an update changes, and the row of the table of behaviours that it follows. */
+interface Target {
   readonly path: string;
   readonly use: Use;
+  /** Whether the node is a set or a map itself, or one of its children. Absent for other nodes. */
+  readonly layout?: Layout;
+}
+
+/** An edit of a node. */
+export interface Editing extends Target {
   readonly edit: Edit;
 }
 
@@ -41,13 +47,53 @@ interface Attempt {
  * that have not reached the region in time; DEADLINE on another timeout; otherwise the write's
  * error.
  */
-export async function editValue(
+export function editValue(
   context: RecipeContext,
   editing: Editing,
   options: WaitOptions = {},
 ): Promise<Done | undefined> {
+  const edit: Edit = (text) => {
+    // The read of this text may have brought a newer zone table.
+    checkLayout(context, editing);
+    return editing.edit(text);
+  };
+  return update(context, editing, options, (attempt, isContended) => {
+    return mayBeProvisional(context, editing.path, editing.use)
+      ? editAnywhere(context, { ...editing, edit }, attempt, isContended)
+      : editOnce(context, { ...editing, edit }, attempt);
+  });
+}
+
+/**
+ * Deletes the child that holds a part of a spread set or map, and returns the write if one was
+ * needed. It throws the errors of `editValue`.
+ */
+export function removePart(
+  context: RecipeContext,
+  { path, use }: Target,
+  options: WaitOptions,
+): Promise<Done | undefined> {
+  const layout = "spread";
+  return update(context, { path, use, layout }, options, async (attempt) => {
+    const { signal } = attempt;
+    const deletion = await ensureAbsent(context, path, { signal, layout });
+    if (deletion !== undefined) return deletion;
+    // The client may have added or seen the part in another region.
+    attempt.isConfirming = true;
+    if ((await findOwnNode(context, path, { signal })) === undefined) return undefined;
+    throw new MeridianError("STALE", `${path} has not reached the region that deletes it`);
+  });
+}
+
+/** Repeats the attempts of an update until one succeeds, or its time is over. */
+async function update(
+  context: RecipeContext,
+  target: Target,
+  options: WaitOptions,
+  run: (attempt: Attempt, isContended: boolean) => Promise<Done | undefined>,
+): Promise<Done | undefined> {
   const { runtime } = context;
-  const { path, use } = editing;
+  const { path, use } = target;
   using limit = new UpdateLimit(context, path, options);
   const { signal } = limit;
   const conflicts = new Backoff(runtime, conflictMs);
@@ -58,9 +104,8 @@ export async function editValue(
   for (let isConflict = false; ;) {
     try {
       signal.throwIfAborted();
-      return mayBeProvisional(context, path, use)
-        ? await editAnywhere(context, editing, attempt, isConflict)
-        : await editOnce(context, editing, attempt);
+      checkLayout(context, target);
+      return await run(attempt, isConflict);
     } catch (error) {
       if (hasCode(error, "UNKNOWN")) doubt = error;
       if (signal.aborted) throw doubt ?? whyAborted(limit, path, attempt);
@@ -73,10 +118,18 @@ export async function editValue(
   }
 }
 
+/** @throws {MeridianError} UNSUPPORTED, after which `underFreshPolicy` begins the update again. */
+function checkLayout({ router }: RecipeContext, { path, layout }: Target): void {
+  if (layout === undefined) return;
+  const root = layout === "whole" ? path : parentOf(path);
+  if (layoutOf(router.policyOf(root)) === layout) return;
+  throw new MeridianError("UNSUPPORTED", `the zone of ${root} has changed: repeat the update`);
+}
+
 /** Reads, edits and writes a node. With `acks`, an unchanged text is written too. */
 async function editOnce(
   context: RecipeContext,
-  { path, edit }: Editing,
+  { path, edit, layout }: Editing,
   attempt: Attempt,
 ): Promise<Done | undefined> {
   const { client, router } = context;
@@ -96,8 +149,9 @@ async function editOnce(
     if (((await findOwnNode(context, path, { signal }))?.text ?? "") === text) return undefined;
     throw new MeridianError("BAD_VERSION", `${path} has changed`);
   }
-  if (node === undefined) return await client.create(path, next, { parents: true, signal, pinned });
-  return await client.set(path, next, { version: node.stat.version, signal, pinned });
+  const how = { signal, pinned, layout };
+  if (node === undefined) return await client.create(path, next, { ...how, parents: true });
+  return await client.set(path, next, { ...how, version: node.stat.version });
 }
 
 /**
@@ -106,7 +160,7 @@ async function editOnce(
  */
 async function editAnywhere(
   context: RecipeContext,
-  { path, edit }: Editing,
+  { path, edit, layout }: Editing,
   attempt: Attempt,
   isContended: boolean,
 ): Promise<Done> {
@@ -119,7 +173,7 @@ async function editAnywhere(
   attempt.isConfirming = false;
   const text = node?.text ?? "";
   const next = edit(text) ?? text;
-  const how = { signal, atHomeOnly: false, origins: [] };
+  const how = { signal, atHomeOnly: false, origins: [], layout };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
 }

@@ -125,7 +125,7 @@ export class DivergenceJournal {
     this.#context.assertOpen();
     const { response } = await this.#context.router.askCluster(region, {
       path: "/",
-      consistency: undefined,
+      consistency: "regional",
       maxStalenessMs: undefined,
       deadlineMs,
       signal,

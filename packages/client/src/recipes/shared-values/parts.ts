@@ -5,12 +5,10 @@ import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { type Update, updateOf, type UpdateOptions } from "./update.ts";
-import { ensureAbsent } from "../waiting/acknowledged.ts";
-import { untilWritten } from "../waiting/retry.ts";
-import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";
-import { editValue } from "./edit-value.ts";
+import { editValue, removePart } from "./edit-value.ts";
 
 /** A JSON value. */
 export type JsonValue =
@@ -83,17 +81,14 @@ export class Parts {
 
   async #put(key: string, value: JsonValue, options: WaitOptions): Promise<Done | undefined> {
     if (!this.#isSpread) return await this.#edit((parts) => parts.set(key, value), options);
-    const editing = { path: this.#childOf(key), use: this.#format.kind, edit: () => textOf(value) };
-    return await editValue(this.#context, editing, options);
+    const part = { path: this.#childOf(key), use: this.#format.kind, layout: "spread" } as const;
+    return await editValue(this.#context, { ...part, edit: () => textOf(value) }, options);
   }
 
   async #remove(key: string, options: WaitOptions): Promise<Done | undefined> {
     if (!this.#isSpread) return await this.#edit((parts) => parts.delete(key), options);
-    const path = this.#childOf(key);
-    using limit = new WaitLimit(this.#context.runtime, path, options);
-    const { signal } = limit;
-    await untilWritten(this.#context, signal, () => ensureAbsent(this.#context, path, signal));
-    return undefined;
+    const part = { path: this.#childOf(key), use: this.#format.kind };
+    return await removePart(this.#context, part, options);
   }
 
   get #isSpread(): boolean {
@@ -119,7 +114,8 @@ export class Parts {
       const next = textOf(this.#format.format(parts));
       return next === text ? undefined : next;
     };
-    return editValue(this.#context, { path: this.#path, use: this.#format.kind, edit }, options);
+    const whole = { path: this.#path, use: this.#format.kind, layout: "whole" } as const;
+    return editValue(this.#context, { ...whole, edit }, options);
   }
 
   #parse(text: string): ReadonlyMap<string, JsonValue> {

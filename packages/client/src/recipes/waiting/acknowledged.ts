@@ -1,4 +1,6 @@
 import { hasCode, unlessExists, unlessMissing } from "@meridian/wire";
+import type { Done } from "../../operations/result.ts";
+import type { Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 
 /**
@@ -12,28 +14,31 @@ export function needsAcks(
   return router.policyOf(path).needsAcks === true;
 }
 
-/** Deletes a node if it exists. In a zone with `acks`, its absence is confirmed by a write. */
+/**
+ * Deletes a node if it exists, and returns that write. In a zone with `acks`, its absence is
+ * confirmed by a write.
+ */
 export async function ensureAbsent(
   context: RecipeContext,
   path: string,
-  signal: AbortSignal,
-): Promise<void> {
+  options: Pick<Pinned, "layout"> & { readonly signal: AbortSignal },
+): Promise<Done | undefined> {
   const { client } = context;
   for (;;) {
-    if (await client.delete(path, { signal }).then(() => true, unlessMissing)) return;
-    if (!needsAcks(context, path)) return;
+    const deletion = await client.delete(path, options).catch(unlessMissing);
+    if (deletion !== undefined || !needsAcks(context, path)) return deletion;
     try {
       await client.multi(
         [
           { kind: "create", path },
           { kind: "delete", path },
         ],
-        { signal },
+        options,
       );
-      return;
+      return undefined;
     } catch (error) {
       // Without its parent, the node was not deleted by a write of this client.
-      if (hasCode(error, "NO_NODE")) return;
+      if (hasCode(error, "NO_NODE")) return undefined;
       if (!hasCode(error, "NODE_EXISTS")) throw error;
     }
   }

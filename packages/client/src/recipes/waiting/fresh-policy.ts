@@ -30,7 +30,7 @@ export async function underFreshPolicy<T>(
     return await run();
   } catch (error) {
     if (!hasCode(error, "UNSUPPORTED", "BAD_ARGUMENTS")) throw error;
-    await context.topology.refresh();
+    if (isSame(before, context.router.policyOf(path))) await context.topology.refresh();
     if (isSame(before, context.router.policyOf(path))) throw error;
     return await run();
   }

@@ -40,10 +40,10 @@ export async function untilDone<T>(
 export async function untilWritten(
   context: { readonly runtime: Runtime },
   signal: AbortSignal,
-  write: () => Promise<void>,
+  write: () => Promise<unknown>,
 ): Promise<void> {
   let doubt: unknown;
-  const attempt = (): Promise<void> => {
+  const attempt = (): Promise<unknown> => {
     return write().catch((error: unknown) => {
       if (hasCode(error, "UNKNOWN")) doubt = error;
       throw error;

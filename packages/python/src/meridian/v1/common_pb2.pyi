@@ -15,6 +15,12 @@ class Consistency(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     CONSISTENCY_EVENTUAL: _ClassVar[Consistency]
     CONSISTENCY_QUORUM: _ClassVar[Consistency]
 
+class ValueLayout(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    VALUE_LAYOUT_UNSPECIFIED: _ClassVar[ValueLayout]
+    VALUE_LAYOUT_WHOLE: _ClassVar[ValueLayout]
+    VALUE_LAYOUT_SPREAD: _ClassVar[ValueLayout]
+
 class Tier(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     TIER_UNSPECIFIED: _ClassVar[Tier]
@@ -59,6 +65,9 @@ CONSISTENCY_STRICT: Consistency
 CONSISTENCY_REGIONAL: Consistency
 CONSISTENCY_EVENTUAL: Consistency
 CONSISTENCY_QUORUM: Consistency
+VALUE_LAYOUT_UNSPECIFIED: ValueLayout
+VALUE_LAYOUT_WHOLE: ValueLayout
+VALUE_LAYOUT_SPREAD: ValueLayout
 TIER_UNSPECIFIED: Tier
 TIER_GLOBAL: Tier
 TIER_REGIONAL: Tier

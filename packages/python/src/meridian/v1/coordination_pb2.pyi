@@ -145,7 +145,7 @@ class Visitor(_message.Message):
     def __init__(self, identities: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "identity", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones", "claim_write")
+    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "identity", "layout", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones", "claim_write")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
@@ -159,6 +159,7 @@ class Request(_message.Message):
     THEN_WATCH_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_MIRROR_FIELD_NUMBER: _ClassVar[int]
     IDENTITY_FIELD_NUMBER: _ClassVar[int]
+    LAYOUT_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     SET_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
@@ -202,6 +203,7 @@ class Request(_message.Message):
     then_watch: Watch
     accepts_mirror: bool
     identity: WriteIdentity
+    layout: _common_pb2.ValueLayout
     create: Create
     set: SetData
     delete: Delete
@@ -232,7 +234,7 @@ class Request(_message.Message):
     recall: Recall
     lease_zones: LeaseZones
     claim_write: WriteIdentity
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., identity: _Optional[_Union[WriteIdentity, _Mapping]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ..., claim_write: _Optional[_Union[WriteIdentity, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., identity: _Optional[_Union[WriteIdentity, _Mapping]] = ..., layout: _Optional[_Union[_common_pb2.ValueLayout, str]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ..., claim_write: _Optional[_Union[WriteIdentity, _Mapping]] = ...) -> None: ...
 
 class WriteIdentity(_message.Message):
     __slots__ = ("id", "region", "after")
