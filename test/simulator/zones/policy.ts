@@ -5,14 +5,20 @@ import type { Table } from "./history.ts";
 const template = "{region}";
 
 /**
- * Returns the zone of a path, with its template filled in. The judge has its own matcher, so that
- * it does not share a mistake with the product's.
+ * Returns the table's entry for a path. The judge has its own matcher, so that it does not share a
+ * mistake with the product's.
  */
-export function zoneAt(table: Table, path: string): ZoneSettings {
+export function entryAt(table: Table, path: string): ZoneSettings {
   const rank = ({ prefix }: ZoneSettings): number =>
     2 * namesOf(prefix).length - Number(prefix.includes(template));
   const [zone] = table.filter((it) => covers(it.prefix, path)).sort((a, b) => rank(b) - rank(a));
   if (zone === undefined) throw new Error(`no zone covers ${path}`);
+  return zone;
+}
+
+/** Returns the zone of a path, with its template filled in. */
+export function zoneAt(table: Table, path: string): ZoneSettings {
+  const zone = entryAt(table, path);
   const region = namesOf(path)[namesOf(zone.prefix).indexOf(template)];
   if (region === undefined) return zone;
   return JSON.parse(JSON.stringify(zone).replaceAll(template, region)) as ZoneSettings;

@@ -1,6 +1,6 @@
 import type { ZoneSettings } from "@meridian/client";
 import type { Call, History, Plot, Round, Span } from "../history.ts";
-import { covers, policyOf, zoneAt } from "../policy.ts";
+import { covers, entryAt, policyOf, zoneAt } from "../policy.ts";
 import { mayHaveApplied, tablesDuring } from "./settings.ts";
 
 /** How long before the loss of a home its writes may not have reached another region. */
@@ -29,7 +29,7 @@ export class Circumstances {
         if (change.way !== "takeover" || fault === undefined) return [];
         const isTaken =
           covers(change.prefix, root) &&
-          tablesDuring(round).some((it) => covers(zoneAt(it, root).prefix, change.prefix));
+          tablesDuring(round).some((it) => covers(entryAt(it, root).prefix, change.prefix));
         return isTaken ? { fromMs: fault.fromMs - lagMs, toMs: fault.toMs, lost: change.lost } : [];
       });
     });

@@ -263,6 +263,19 @@ test.each(cases)("the judge reports %s if %s", (kind, _, sketch) => {
   expect(findingsOf(historyOf(sketch(true))).map((finding) => finding.kind)).toEqual([kind]);
 });
 
+test("the takeover of a template excuses its lost home, but not in a zone of its own", () => {
+  const entry = (at: string, home: string) => ({ prefix: at, consistency: "regional", home });
+  const findingsBeside = (...own: Table) => {
+    const tableOf = (home: string) => [entry("/z/{region}", home), entry("/", "apac"), ...own];
+    const tables = { before: tableOf("apac"), after: tableOf("eu-west") };
+    const rounds = [{ fault, changes: [{ ...takeover, prefix: "/z/{region}" }], ...tables }];
+    const history = historyOf({ calls: [create, set, list(node("a"))], rounds });
+    return findingsOf(history).map(({ kind }) => kind);
+  };
+  expect(findingsBeside()).not.toContain("value");
+  expect(findingsBeside(entry(root, "apac"))).toContain("value");
+});
+
 function historyOf(sketch: Sketch): History {
   const { calls = [], rounds = [{}], zone = {}, isBystander = false } = sketch;
   const tableOf = (settings = zone): Table => [
