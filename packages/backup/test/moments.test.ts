@@ -332,3 +332,17 @@ test("the backup of a subtree has no moment of a store that was still being crea
   };
   expect([during("serving"), during("creating")]).toEqual([500, undefined]);
 });
+
+test("a mirror vouches for a zone only while its region hears from the global tier", async () => {
+  const followed = { eu: 1, us: 1, global: 1 };
+  const mirror = (global?: number) => {
+    const coveredMs = { eu: 901, us: 901, ...(global && { global }) };
+    return backup("us", 100, 900, { coveredMs, followed, incarnations: followed });
+  };
+  expect(timeline([mirror(901)])).toEqual([[100, 900]]);
+  expect(timeline([mirror(501)])).toEqual([[100, 500]]);
+  expect(momentsOf([mirror()], shop).datedMs).toBeUndefined();
+  expect(timeline([mirror(501)], { path: "/other" })).toEqual([[100, 900]]);
+  // Its last state is still the latest.
+  expect(await chosen([mirror(501), backup("eu", 100, 700)])).toBe("us-100");
+});

@@ -15,7 +15,7 @@ export const backupPlants: readonly Plant[] = [
     name: "backup-claims-stale-mirror",
     what: "a backup claims a mirror's zones up to its own end",
     file: `${backup}/moments/spans.ts`,
-    find: "const knownMs = coveredUntil(manifest, stay.home);",
+    find: "const knownMs = Math.min(heardMs, tableMs ?? firstMs);",
     replace: "const knownMs = reachOf(manifest);",
   },
   {

@@ -22,7 +22,7 @@ import {
   readBackups,
 } from "../moments/choice.ts";
 import { momentsOf } from "../moments/moments.ts";
-import { coveredUntil } from "../moments/spans.ts";
+import { coveredUntil, tableKnownUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
 import {
@@ -245,7 +245,13 @@ export class BackupMoment {
       endsInCopy = index === "0";
       nodes.apply(own, origin === "" ? snapshot : { jumps: this.#jumpsOf(origin) });
     }
-    return { nodes, coveredMs: Math.min(coveredMs, this.#endMs), endsInCopy };
+    const homeMs = this.#homeKnownUntil(store);
+    return { nodes, coveredMs: Math.min(coveredMs, homeMs, this.#endMs), endsInCopy };
+  }
+
+  /** Until when a store is known to have kept its home. The table that created it has named one. */
+  #homeKnownUntil({ id, home }: KnownStore): number {
+    return Math.max(tableKnownUntil(this.manifest, home) ?? 0, this.#createdMs.get(id) ?? 0);
   }
 
   #snapshotOrigin(store: KnownStore) {

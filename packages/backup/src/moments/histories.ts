@@ -150,8 +150,8 @@ function incarnationIn({ backup, home }: Span): number {
  * By when a span's incarnation had begun. The home's own backup has only one incarnation, but that
  * of a mirror may have passed to the later one at any time.
  */
-function begunBy({ isOwn, fromMs, untilMs }: Span): number {
-  return isOwn ? fromMs : untilMs;
+function begunBy({ isOwn, fromMs, untilMs, followedMs = untilMs }: Span): number {
+  return isOwn ? fromMs : followedMs;
 }
 
 function forksAmong<Backup extends Described>(

@@ -182,8 +182,14 @@ function indexIn(span: Span, home: string): number | undefined {
   return (coveredMs?.[home] ?? 0) >= lastStateMs(span) ? savedIndexes?.[home] : undefined;
 }
 
-/** A subtree's unknown home is at least as far as its last change, even if other clusters lag. */
-function lastStateMs({ changedMs, cutMs, untilMs, backup: { manifest } }: Span): number {
+/**
+ * How late a span's last state may be. A mirror is as far as it has followed its home, and a
+ * subtree's unknown home at least as far as its last change, even if other clusters lag.
+ */
+function lastStateMs(span: Span): number {
+  const { changedMs, cutMs, untilMs, followedMs } = span;
+  const { manifest } = span.backup;
+  if (followedMs !== undefined) return Math.min(followedMs, cutMs - 1);
   if (changedMs === undefined || manifest.segments.at(-1)?.kind !== "changes") return untilMs;
   return Math.max(untilMs, Math.min(changedMs, cutMs - 1));
 }

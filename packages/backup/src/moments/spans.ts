@@ -36,6 +36,8 @@ export interface Span<Backup extends Described = Described> {
   readonly home: string;
   /** If the home is unknown: the time of the target's last change in the backup, or a later one. */
   readonly changedMs?: number | undefined;
+  /** If a mirror has followed its home for longer than it can vouch for: until when. */
+  readonly followedMs?: number | undefined;
   /** Whether the backup was read from that cluster, and not from a mirror. */
   readonly isOwn: boolean;
   /** From this time on, a restore must not apply the backup's changes. It may be Infinity. */
@@ -79,15 +81,18 @@ export function spansOf<Backup extends Described>(
   // A cluster's own changes arrive in order, so it has them all until the lack begins.
   const manifest = isOwn ? backup.manifest : coveringAtMost(backup.manifest, stay.coveredMs);
   const firstMs = beginsMs(manifest);
-  const knownMs = coveredUntil(manifest, stay.home);
+  const heardMs = coveredUntil(manifest, stay.home);
+  const tableMs = tableKnownUntil(manifest, stay.home);
+  const knownMs = Math.min(heardMs, tableMs ?? firstMs);
+  const isAged = hasAge(manifest, home) && tableMs !== undefined;
   // The cluster that lags most need not be the home, so it cannot date the snapshot.
   const coveredMs = stay.home === undefined ? Math.max(knownMs, firstMs) : knownMs;
-  const isExact = knownMs >= firstMs && hasAge(manifest, home);
+  const isExact = knownMs >= firstMs && isAged;
   // Releases without `followed` asked no node for its age, and their own snapshots count as fresh.
   const isFresh = isOwn && manifest.followed === undefined && manifest.isLeaderless !== true;
   const traits = {
     isExact,
-    isDated: isFresh || hasAge(manifest, home),
+    isDated: isFresh || isAged,
     isPartial: stay.isPartial === true,
     isEventual: stay.home === "",
     ...(home === "" && { changedMs: lastChangeMs(manifest, stay.path) }),
@@ -97,8 +102,14 @@ export function spansOf<Backup extends Described>(
     // The snapshot of a mirror that lags shows a moment before the backup began.
     const startMs = fromMs === -Infinity ? Math.min(firstMs, coveredMs) : Math.max(firstMs, fromMs);
     if (untilMs < startMs) return [];
+    const followedMs = Math.min(heardMs, endMs - 1);
     const leftMs = endMs === stay.untilMs && next?.fromMs === endMs ? endMs : undefined;
-    const end = { cutMs: endMs, endedBy: cause, leftMs };
+    const end = {
+      cutMs: endMs,
+      endedBy: cause,
+      leftMs,
+      ...(followedMs > untilMs && { followedMs }),
+    };
     return { backup, fromMs: startMs, untilMs, home, isOwn, ...traits, ...end };
   };
   const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };
@@ -122,6 +133,20 @@ export function coveredUntil(manifest: Manifest, home: string | undefined): numb
   const beforeMs = Math.floor(own ?? firstMs);
   // A change in the millisecond of a bookmark may follow it.
   return beforeMs > firstMs ? beforeMs - 1 : beforeMs;
+}
+
+/**
+ * The time up to which a backup knows that a mirrored zone has kept its home, or undefined if it
+ * cannot tell. Suppose a zone moves from eu to apac while us is cut off from the global tier. The
+ * mirror in us goes on following eu, which no longer writes that zone.
+ */
+export function tableKnownUntil(manifest: Manifest, home: string | undefined): number | undefined {
+  const cluster = followedAt(manifest, home);
+  const isMirrored = !["", sourceOf(manifest), globalCluster].includes(cluster);
+  // Releases without `followed` asked no node for the age of the global tier.
+  if (!isMirrored || manifest.followed === undefined || !knows(manifest, globalCluster))
+    return Infinity;
+  return hasAge(manifest, globalCluster) ? coveredUntil(manifest, globalCluster) : undefined;
 }
 
 /** The last moment that a backup has of its own cluster. An idle one is past its last change. */
