@@ -93,3 +93,21 @@ test("the stream that a client keeps for a closed zone ends with the residency",
   await run(45_000);
   expect(streams()).toBe(whileClosed - 1);
 });
+
+test("a mirror that has missed a move is not as fresh as the old home says", async () => {
+  const { stage, client, at, done, run } = await staged(homeIn(a), { regionalVoters: 3 });
+  await done(client.create("/z/n", "old"));
+  await run(1_000);
+  // The region loses the global tier, and with it the new home, but still hears from the old one.
+  const others = [a, b].flatMap((it) => stage.group(it).names);
+  const { names: tier } = stage.group("global");
+  stage.scene.link(stage.group(c).names, [...tier, ...others], { cut: true });
+  await done(client.zones.move("/z", "global"));
+  await done(client.set("/z/n", "new"));
+  stage.scene.link(others, tier, { cut: true });
+  stage.scene.link(stage.group(c).names, others, { cut: false });
+  await run(20_000);
+  const { text, receipt } = await done(at(c).get("/z/n", { consistency: "regional" }));
+  expect(text).toBe("old");
+  expect(receipt.stalenessMs).toBeGreaterThan(20_000);
+});

@@ -32,6 +32,7 @@ import { RangeRequests } from "./range-requests.ts";
 import { splitAtRewrites } from "./rewritten-keys.ts";
 import type { Replica } from "../replica.ts";
 import { Arrivals, type Proposed } from "./arrivals.ts";
+import { subtreeAges } from "./subtree-ages.ts";
 
 /** The dependencies of `Puller`. */
 export interface PullerOptions {
@@ -415,11 +416,12 @@ export class Puller {
     replica.contact.coverage.note({ cluster: origin, ...this.#proposed }, index);
   }
 
-  /** Takes over how far the origin lags behind its backends, and which writes it has missed. */
-  #onBackends({ ages, gaps, position, echoMs }: IBookmark, askedAtMs: number): void {
-    const { origin, replica, lacking } = this.#options;
+  /** Takes over how far the origin lags in single subtrees, and which writes it has missed. */
+  #onBackends(bookmark: IBookmark, askedAtMs: number): void {
+    const { origin, replica, lacking, clock } = this.#options;
+    const { gaps, position, echoMs } = bookmark;
     if (this.#seeding || this.#broken) return;
-    const told = ages.find((age) => age.origin === origin)?.backends;
+    const told = subtreeAges(replica, origin, bookmark, clock.nowMs());
     const backends = told?.map(({ path, ageMs }) => ({ path, ageMs, index: this.#proposed.index }));
     if (backends) replica.contact.freshness.noteBackends(origin, backends, askedAtMs, echoMs);
     for (const { path, index: originIndex } of gaps) {

@@ -111,11 +111,12 @@ export class Bookmarks {
     });
     const echoMs = this.#echoMs;
     const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
-    const seen = isAll && ownOnly ? this.#seen() : [];
+    const isForMirror = isAll && ownOnly;
+    const seen = isForMirror ? this.#seen() : [];
     const quorumAgeMs = ownOnly ? this.#quorumAgeMs() : 0;
-    const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
+    const zonesSeen = isForMirror ? 1 + tree.zones().version : 0;
     const told = { position, neededEpoch, echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
-    if (zonesSeen > 0) this.#addChanges(told);
+    if (seen.length > 0) this.#addChanges(told);
     if (ownOnly) this.#addLeader(told);
     if (this.#open.takesInventory) this.#addTime(told);
     // No range has ever been lacking in a tree that was never torn.

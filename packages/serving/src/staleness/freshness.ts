@@ -35,7 +35,7 @@ export class Freshness {
   readonly #origins = new Map<string, Known>();
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #suspensions: Suspensions;
-  /** By origin, the subtrees that a backend decides. Each has proofs under `origin + path`. */
+  /** By origin, the subtrees that may lag behind it. Each has proofs under `origin + path`. */
   readonly #backends = new Map<string, readonly string[]>();
 
   constructor(clock: Pick<Clock, "nowMs"> & Partial<Clock>) {

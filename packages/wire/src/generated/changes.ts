@@ -903,14 +903,15 @@ export interface IBookmark {
   readonly quorumAgeMs: number;
   /**
    * 1 + the version of the producer's zone table, which decides what it has kept of the changes up
-   * to `seen`. 0 without `seen`, and from earlier releases.
+   * to `seen`. Sent with the ages to a consumer with `own_only`. Earlier releases send it only with
+   * `seen`, or not at all.
    */
   readonly zonesSeen: number;
   /** For an edge: the ranges that the producer lacks, or has lacked since the last bookmark. */
   readonly lacks: readonly ILack[];
   /** Whether the producer has yet to copy eventual data, and so still needs all tombstones. */
   readonly isMerging: boolean;
-  /** Sent with the first `zones_seen` of each table, if a zone asks for acknowledgements. */
+  /** Sent with the first `seen` under each table, if a zone asks for acknowledgements. */
   readonly recentChanges: IRecentChanges | undefined;
   /**
    * For a cluster: the epoch of a zone table that it needs before it passes `position`, because a
@@ -1163,7 +1164,10 @@ export function readOriginAge(r: Reader): IOriginAge {
   };
 }
 
-/** An upper bound on the staleness of a subtree whose writes commit in etcd, ZooKeeper or Consul. */
+/**
+ * An upper bound on the staleness of a subtree whose writes commit in etcd, ZooKeeper or Consul. A
+ * mirror also has one for `/` while its origin has a newer zone table.
+ */
 export interface IBackendAge {
   /** Root of the subtree. */
   readonly path: string;
