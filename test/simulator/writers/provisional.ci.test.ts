@@ -336,3 +336,32 @@ test("a member that lags waits for the provisional write in a reader's token", a
     receipt: { servedBy: { node: observer } },
   });
 });
+
+test("a read that has waited for a provisional write blames no healthy cluster", async () => {
+  const stage = await stageWith("lww");
+  const { client } = stage.client("apac");
+  await stage.done(client.set("/late", "old"));
+  await cutOff(stage);
+  await stage.done(client.set("/late", "new"));
+  const { token } = client;
+  stage.cut("apac", false);
+  await stage.scene.run(10_000);
+  const reader = stage.client("us-west");
+  stage.scene.link([reader.name], stage.group("apac").names, { delayMs: 100 });
+  const fates = new Set<string>();
+  // Some deadline ends just after the reader has learned that the write is settled.
+  for (let deadlineMs = 200; deadlineMs < 600; deadlineMs += 1) {
+    const sibling = reader.client.sibling({ token });
+    const read = sibling.get("/late", { consistency: "regional", deadlineMs });
+    fates.add(
+      await stage.done(
+        read.then(
+          ({ text }) => text,
+          ({ code }) => code,
+        ),
+      ),
+    );
+    await stage.done(sibling.close());
+  }
+  expect(fates).toEqual(new Set(["STALE", "new"]));
+});

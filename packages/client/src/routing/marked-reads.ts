@@ -40,10 +40,12 @@ export class MarkedReads {
     const { region } = this.#context.directory();
     const isNear = (level === "regional" || level === "eventual") && mayHold(policy, region);
     const inquiry = this.#inquiry(policy, reading, deadlineAtMs, isNear ? region : undefined);
+    const halfTimeMs = (inquiry.nowMs() + deadlineAtMs) / 2;
     const only = await coverPending(this.#pendingIn(policy, level), inquiry);
+    const isLate = inquiry.nowMs() > halfTimeMs;
     if (this.#isOutdated(policy) && (only !== undefined || level !== "strict"))
       return await this.#readAtOwner(reading, deadlineAtMs, only !== undefined);
-    if (only === undefined) return await usual();
+    if (only === undefined) return await (isLate ? usual().catch(blameWait) : usual());
     return await this.#ask(only, "regional", policy, reading, deadlineAtMs);
   }
 
@@ -128,4 +130,11 @@ export class MarkedReads {
     if (outcome instanceof MeridianError) throw reasonOf(outcome, reading.signal);
     return outcome;
   }
+}
+
+/** Rethrows the error of a read whose wait for provisional writes has left it too little time. */
+function blameWait(cause: unknown): never {
+  if (!(cause instanceof MeridianError) || !unreachableCodes.includes(cause.code)) throw cause;
+  const message = "the causal token covers a provisional write that settled too late for this read";
+  throw new MeridianError("STALE", `${message}: try again`, { cause });
 }
