@@ -1,4 +1,4 @@
-import { type Meridian, MeridianError } from "@meridian/client";
+import { decodeToken, type Meridian, MeridianError } from "@meridian/client";
 import { behaviourOf, type Use } from "@meridian/zones";
 import type { ClientProcess, Ended } from "../platform/client-process.ts";
 import { BrokenPromise } from "../platform/failure.ts";
@@ -92,6 +92,20 @@ export class Caller {
     }
     this.#judge(use, { ended, tookMs }, answers, text);
     return ended;
+  }
+
+  /**
+   * The errors that a write with a version may get. In an eventual zone it waits until its region
+   * has all that the client has seen, since the version may stem from there.
+   */
+  get versionErrors(): readonly string[] {
+    const { world, rules } = this.trial;
+    const cursors = world.tiers.group(this.process.region).leader?.tree.cursors();
+    const isAhead = decodeToken(this.client.token).some(({ cluster, index }) => {
+      const isApart = [cluster, this.process.region].includes(this.#faults.region);
+      return isApart && index > (cursors?.get(cluster)?.index ?? Infinity);
+    });
+    return ["BAD_VERSION", ...(rules.consistency === "eventual" && isAhead ? ["STALE"] : [])];
   }
 
   /** Whether the only fault that has hit this application since `fromMs` is a cut-off edge. */

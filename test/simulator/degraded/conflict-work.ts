@@ -44,9 +44,12 @@ class Unions implements Work {
     await caller.process.runtime.pause(caller.chance() * 200);
     const word = caller.process.nextValue();
     const list = `${unionOf(read.value)} ${word}`;
-    const ended = await caller.call("write", `add ${word}`, (o) => siblings.resolve(list, o), [
-      "BAD_VERSION",
-    ]);
+    const ended = await caller.call(
+      "write",
+      `add ${word}`,
+      (o) => siblings.resolve(list, o),
+      caller.versionErrors,
+    );
     if (ended.kind === "ok") this.#acknowledged.push(word);
   }
 

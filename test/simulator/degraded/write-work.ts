@@ -89,7 +89,7 @@ class SharedZnode extends WriteWork {
       "write",
       what,
       (options) => client.set(path, data, { ...options, version }),
-      version === undefined ? [] : ["BAD_VERSION"],
+      version === undefined ? [] : caller.versionErrors,
     );
     const applications = (): number => this.arrivals(path, number, caller);
     this.sent.push({ caller, what, ended, applications });

@@ -165,3 +165,15 @@ test("a table that a client writes as a node is checked like a zone that is put"
   const plan = client.zones.plan("/many", { conflict: "newest" as "lww" });
   expect(await stage.done(plan.then(() => "", String))).toMatch(/conflict must be one of lww/);
 });
+
+test("a write with a version needs its region to have what the client has seen", async () => {
+  const stage = new Stage(16, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start();
+  const { client } = stage.client("us-west");
+  await stage.done(client.create("/shared/n"));
+  stage.scene.link(stage.group("apac").names, stage.group("us-west").names, { delayMs: 5_000 });
+  await stage.done(client.create("/regions/apac/n"));
+  const conditional = client.set("/shared/n", "1", { version: 0 });
+  await expect(stage.done(conditional)).rejects.toMatchObject({ code: "STALE" });
+  expect((await stage.done(client.set("/shared/n", "2"))).stat.version).toBe(1);
+});
