@@ -276,3 +276,16 @@ test("a watch that has lasted through a copy can resume right after it", async (
     expect([events, resumed]).toEqual([[], []]);
   }
 });
+
+test("a watch follows an empty zone to a home that has always been idle", async () => {
+  const { client, at, done, run } = await staged({ consistency: "strict", replicate: [a] });
+  const events = eventsOf(at(b).watch("/z", { recursive: true }));
+  await run(1_000);
+  await done(client.create("/z/old"));
+  await done(client.delete("/z/old"));
+  await done(client.zones.put("/z", { ...homeIn(a), replicate: "all" }));
+  await run(1_000);
+  await done(client.create("/z/new"));
+  await run(1_000);
+  expect(events).toEqual(["created /z/old", "deleted /z/old", "created /z/new"]);
+});

@@ -32,10 +32,10 @@ export function originsOf(
   const origins = new Set([owner]);
   let starts = seen;
   let isAhead = false;
-  for (const { from, at, followed } of tree.handovers.of(subject.path)) {
+  for (const { from, at, followed, isMove = false } of tree.handovers.of(subject.path)) {
     if (isAtOrPast(seen.get(at.cluster), at)) break;
     if (from === undefined) return { includes: () => true, starts: seen };
-    const earlier = new Map(starts).set(at.cluster, { ...at, index: at.index - 1 });
+    const earlier = new Map(starts).set(at.cluster, startAt(at, isMove, tree));
     const known = seen.get(from);
     if (known === undefined) earlier.delete(from);
     else earlier.set(from, known);
@@ -45,6 +45,16 @@ export function originsOf(
   }
   if (zone.moved !== undefined && isBefore(zone.moved, seen)) origins.add(zone.moved.from);
   return { includes: (cluster) => origins.has(cluster), starts, isAhead };
+}
+
+/**
+ * The position after which a new owner's history concerns a path. A mirror of an owner that has
+ * been idle may have no history before the handover, and needs none for a path that came empty.
+ */
+function startAt(at: Position, isMove: boolean, tree: Tree): Position {
+  const before = { ...at, index: at.index - 1 };
+  if (isMove || at.cluster === tree.cluster || at.index === 0) return before;
+  return tree.outcomeAt(new Map([[at.cluster, before]])) === "compacted" ? at : before;
 }
 
 /**

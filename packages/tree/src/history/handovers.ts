@@ -18,6 +18,8 @@ export interface Handover {
   readonly at: Position;
   /** The index up to which this tree had followed the previous owner; 0 if that is not known. */
   readonly followed: number;
+  /** Whether the data came along. Otherwise `at` is where this tree stood at the new table. */
+  readonly isMove?: boolean;
 }
 
 /** A replaced zone table, and the tree's positions when it was replaced. */
@@ -175,7 +177,12 @@ export class Handovers {
         const { from, since = 0 } = now.zone.moved ?? {};
         const isMove = from !== undefined && from === old.cluster;
         const { index: followed } = positionIn(positions, old.cluster ?? "");
-        yield { from: old.cluster, at: isMove ? { ...at, index: since + 1 } : at, followed };
+        yield {
+          from: old.cluster,
+          at: isMove ? { ...at, index: since + 1 } : at,
+          followed,
+          isMove,
+        };
       }
       now = old;
     }
