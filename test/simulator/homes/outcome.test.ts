@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { groupIn } from "../groups/plans.ts";
 import { Stage } from "../writers/stage.ts";
 
 async function stageWith(seed: number): Promise<Stage> {
@@ -166,4 +167,28 @@ test("a caller that misses the answer to a region's removal is left in doubt", a
   const fate = await stage.done(removal);
   expect(leader?.tree.isRemoved("eu-west")).toBe(true);
   expect(fate).toMatch(/UNKNOWN.*repeat the request/);
+});
+
+test("a move to a group is refused if its zone is removed during the first copy", async () => {
+  const stage = new Stage(9, {
+    globalVoters: 1,
+    regionalVoters: 1,
+    groups: [groupIn("red", ["apac"])],
+  });
+  await stage.start();
+  const { zones } = stage.client("apac").client;
+  stage.scene.link(stage.group("global").names, stage.group("red").names, { delayMs: 10 });
+  const fates = new Set<string>();
+  for (let delayMs = 0; delayMs <= 120; delayMs += 8) {
+    const prefix = `/z${delayMs}`;
+    await stage.done(zones.put(prefix, { consistency: "strict" }));
+    const moving = zones.move(prefix, "red").then(
+      () => "moved",
+      ({ code }) => code,
+    );
+    await stage.scene.run(delayMs);
+    await stage.done(Promise.allSettled([stage.client("us-west").client.zones.remove(prefix)]));
+    fates.add(await stage.done(moving));
+  }
+  expect(fates).toEqual(new Set(["BAD_ARGUMENTS"]));
 });

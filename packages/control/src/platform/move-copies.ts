@@ -79,7 +79,12 @@ export async function firstCopy(
     const isCopied = positions.some((at) => at.cluster === from && at.index > 0);
     if (isCopied && (zoneDigest?.zonesVersion ?? 0) >= version) {
       const reached = { cluster: to, incarnation: servedBy?.incarnation ?? 1, index };
-      await asked.copy(from, prefix, clock.nowMs() + silentMs, [reached]);
+      await asked
+        .copy(from, prefix, clock.nowMs() + silentMs, [reached])
+        .catch((error: unknown) => {
+          // The old home stops following the new one if another change ends the copy.
+          if (!isOver()) throw error;
+        });
       const others = homes.groups.filter((group) => group !== to);
       await Promise.all(others.map((group) => asked.copyIfAny(group, prefix, [reached])));
       return undefined;
