@@ -289,3 +289,34 @@ test("a watch follows an empty zone to a home that has always been idle", async 
   await run(1_000);
   expect(events).toEqual(["created /z/old", "deleted /z/old", "created /z/new"]);
 });
+
+test("a watch resumes at a group whose empty zone has left and returned meanwhile", async () => {
+  const { stage, client, at, done, run } = await staged(homeIn("red"), {
+    groups: [groupIn("red", [b])],
+  });
+  await done(client.create("/z/old"));
+  await done(client.delete("/z/old"));
+  const events = eventsOf(at(c).watch("/z", { recursive: true, consistency: "strict" }));
+  await run(1_000);
+  stage.scene.link([stage.client(c).name], stage.group("global").names, { delayMs: 500 });
+  for (const home of ["global", "red"]) await done(client.zones.put("/z", homeIn(home)));
+  await run(3_000);
+  await done(client.create("/z/new"));
+  await run(1_000);
+  expect(events.filter((it) => it !== "changed /z")).toEqual(["created /z/new"]);
+});
+
+test("but not if the zone was written while it was away", async () => {
+  const { stage, client, at, done, run } = await staged(homeIn("red"), {
+    groups: [groupIn("red", [b])],
+  });
+  const events = eventsOf(at(c).watch("/z", { recursive: true, consistency: "strict" }));
+  await run(1_000);
+  stage.scene.link([stage.client(c).name], stage.group("global").names, { delayMs: 500 });
+  await done(client.zones.put("/z", homeIn("global")));
+  await done(client.create("/z/away"));
+  await done(client.delete("/z/away"));
+  await done(client.zones.put("/z", homeIn("red")));
+  await run(5_000);
+  expect(events).toEqual(["COMPACTED"]);
+});

@@ -135,17 +135,23 @@ export class Handovers {
     this.#dropped.set(root, { index, earlier: this.#dropped.get(root)?.index ?? 0, release });
   }
 
-  /**
-   * Records that the tree stores a zone again. Suppose it left empty for one other owner, and comes
-   * back with the same numbers. Then it was not written, and the history omits nothing.
-   */
+  /** Records that the tree stores a zone again. */
   noteReturn(root: string, before: ZoneTable): void {
-    const { release, earlier = 0 } = this.#dropped.get(root) ?? {};
-    const { acquired, roots } = this.#tree.zones.placementAt(root) ?? {};
-    if (release?.roots === undefined || before.epochOf(root) !== release.epoch) return;
-    if (!before.ownership(root).cluster || acquired !== before.placements.epoch + 1) return;
-    if (JSON.stringify(roots) !== JSON.stringify(release.roots)) return;
+    if (!this.returnsUnwritten(root, before)) return;
+    const { earlier = 0 } = this.#dropped.get(root) ?? {};
     this.#dropped.set(root, { index: earlier, earlier, release: undefined });
+  }
+
+  /**
+   * Whether a zone left empty for one other owner, and comes back with the same numbers. Then it
+   * was not written, and the history omits nothing. Holds only until `noteReturn`.
+   */
+  returnsUnwritten(root: string, before: ZoneTable): boolean {
+    const { release } = this.#dropped.get(root) ?? {};
+    const { acquired, roots } = this.#tree.zones.placementAt(root) ?? {};
+    if (release?.roots === undefined || before.epochOf(root) !== release.epoch) return false;
+    if (!before.ownership(root).cluster || acquired !== before.placements.epoch + 1) return false;
+    return JSON.stringify(roots) === JSON.stringify(release.roots);
   }
 
   /** Whether the history after a local index omits writes at a path, or by default below it. */

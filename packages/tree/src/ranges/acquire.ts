@@ -13,6 +13,7 @@ import {
 } from "@meridian/zones";
 import type { Change, Position } from "../change.ts";
 import { Holding } from "../groups/holding.ts";
+import type { Handovers } from "../history/handovers.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { withSequence } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
@@ -24,6 +25,7 @@ import { type RangedNodes, visitRange } from "./range-walk.ts";
 export interface AcquiringState extends ResidentState {
   readonly cluster: string;
   readonly lacks: Lacks;
+  readonly handovers: Pick<Handovers, "returnsUnwritten">;
   readonly stores: { readonly hasStates: boolean };
   readonly cursors: ReadonlyMap<string, Position>;
   readonly completeAfter: Map<string, number>;
@@ -167,6 +169,7 @@ function empty(
   state.eventual.evict((path) => state.zones.placementAt(path) === placement);
   if (missed.length === 0) return true;
   if (wasStored) draft.flagSkips(new Set(missed.map(([{ path }]) => path)));
+  else if (state.handovers.returnsUnwritten(prefix, before)) return false;
   for (const at of released) {
     if ((before.ownership(prefix).cluster ?? at.cluster) !== at.cluster) continue;
     state.lacks.noteGap({

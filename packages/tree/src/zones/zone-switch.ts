@@ -23,6 +23,7 @@ export interface ZonedState
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
+  readonly handovers: HoldingState["handovers"] & AcquiringState["handovers"];
   readonly zoneChanges: ZoneChanges;
   readonly cursors: Map<string, Position>;
   isGroup(cluster: string): boolean;
