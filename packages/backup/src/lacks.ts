@@ -62,6 +62,29 @@ export function splitLacks(
 }
 
 /**
+ * The zones that a new table joins to those that the node withholds. The node reports no change,
+ * since it names only the enclosing zones, but has ceased to store them.
+ */
+export function joinedLacks(
+  { incarnations = {} }: Pick<Manifest, "incarnations">,
+  withheld: readonly Lack[],
+  before: NodeRecord | undefined,
+  after: NodeRecord,
+): readonly Lack[] {
+  if (withheld.length === 0) return [];
+  const old = tableOf(before);
+  const now = tableOf(after);
+  if (typeof old === "string" || typeof now === "string") return [];
+  const roots = old.roots(Object.keys(incarnations));
+  return withheld.flatMap((lack) => {
+    const joined = roots.filter(
+      (it) => now.isInRange(lack.path, it) && !old.isInRange(lack.path, it),
+    );
+    return joined.map((path) => ({ ...lack, path }));
+  });
+}
+
+/**
  * Selects what a backup has and lacks of a subtree. Omits the empty nodes that stand in for zones
  * that the cluster does not store, because restoring one would erase the real node's value. Also
  * omits the zones that the cluster had ceased to store by `atMs`, whose values may be outdated.

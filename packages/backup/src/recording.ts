@@ -4,9 +4,9 @@ import { nullData } from "@meridian/merge";
 import { zonesPath } from "@meridian/tree";
 import { Loss, MeridianError } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
-import type { Manifest, NodeRecord, Transaction } from "./archive/format.ts";
+import type { Lack, Manifest, NodeRecord, Transaction } from "./archive/format.ts";
 import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
-import { splitLacks } from "./lacks.ts";
+import { joinedLacks, splitLacks } from "./lacks.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Options for `Recording`. */
@@ -208,15 +208,18 @@ export class Recording {
       this.#withheld = withheld;
       for (const position of reached) this.#writer.reach(position);
       for (const numbering of numberings) this.#writer.number(numbering);
-      // If a mirror is reseeded after the snapshot, its data arrives as ordinary changes.
-      const { isWhole } = this.manifest;
-      const later = withheld.filter(({ cause }) => cause !== "uncopied");
-      const since = { sinceMs: this.#latestMs, coveredMs: this.#writer.coveredMs };
-      await this.#writer.lack(isWhole ? later.map((lack) => ({ ...lack, ...since })) : withheld);
+      await this.#writer.lack(this.manifest.isWhole ? this.#lacksFromNow() : withheld);
       if (losses.length === 0) continue;
       const encoded = losses.map((loss) => base64Of(Loss.encode(loss)));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
     }
+  }
+
+  /** What the node withholds. If a mirror is reseeded, its data arrives as ordinary changes. */
+  #lacksFromNow(): readonly Lack[] {
+    const since = { sinceMs: this.#latestMs, coveredMs: this.#writer.coveredMs };
+    const lasting = this.#withheld.filter(({ cause }) => cause !== "uncopied");
+    return lasting.map((lack) => ({ ...lack, ...since }));
   }
 
   /** Dates the snapshot by the node's clock, and by the age of what the node holds. */
@@ -240,9 +243,14 @@ export class Recording {
 
   async #add(transaction: Transaction): Promise<void> {
     const table = transaction.nodes.findLast(({ path }) => path === zonesPath);
-    const split = table === undefined ? [] : splitLacks(this.manifest, this.#table, table);
-    if (split.length > 0) await this.#writer.lack(split);
-    this.#table = table ?? this.#table;
+    if (table !== undefined) {
+      const lacks = [
+        ...splitLacks(this.manifest, this.#table, table),
+        ...joinedLacks(this.manifest, this.#lacksFromNow(), this.#table, table),
+      ];
+      if (lacks.length > 0) await this.#writer.lack(lacks);
+      this.#table = table;
+    }
     await this.#writer.add(transaction);
   }
 
