@@ -1,4 +1,4 @@
-import { globalCluster, isInGroup, ZoneTable } from "@meridian/zones";
+import { globalCluster, isInGroup, zonesPath, ZoneTable } from "@meridian/zones";
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
 import { Authorities } from "./authority/authorities.ts";
@@ -32,6 +32,7 @@ import { switchQuotas } from "./quotas/quota-switch.ts";
 import { ZoneChanges } from "./zones/zone-changes.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
+import { Exclusions } from "./zones/exclusions.ts";
 import { type RegionEntry, stateIn } from "./zones/region-list.ts";
 import { switchRegions } from "./zones/region-switch.ts";
 import { withFence } from "./zones/fences.ts";
@@ -135,6 +136,7 @@ export class State {
   evictedIndex = 0;
   /** Records the log indexes at which regions became allowed to hold more data. */
   readonly admissions: Admissions = new Admissions();
+  readonly exclusions: Exclusions = new Exclusions();
   /** The latest changes of the zone table, in words. */
   readonly zoneChanges: ZoneChanges = new ZoneChanges();
   /** The index at which the zone table last changed; undefined if that was before a snapshot. */
@@ -311,6 +313,7 @@ export class State {
     const positions = this.#positions();
     this.history.reset(this.appliedIndex, positions);
     this.handovers.reset(positions);
+    this.exclusions.reset(this.nodes.get(zonesPath)?.mzxid ?? 0, this.zones, this.cluster);
     for (const origin of this.copies.all.keys()) this.history.interrupt(origin);
   }
 

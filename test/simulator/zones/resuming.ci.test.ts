@@ -320,3 +320,19 @@ test("but not if the zone was written while it was away", async () => {
   await run(5_000);
   expect(events).toEqual(["COMPACTED"]);
 });
+
+test("a watch misses no write that a later residency has withheld from its region", async () => {
+  const { stage, client, at, done, run } = await staged({ consistency: "strict" });
+  const events = [b, c].map((region) => eventsOf(at(region).watch("/z", { recursive: true })));
+  await run(1_000);
+  stage.cut(c, true);
+  await done(client.create("/z/n"));
+  await done(client.zones.put("/z", { residency: ["us-east"] }));
+  await run(2_000);
+  stage.cut(c, false);
+  await run(10_000);
+  await done(client.create("/z/later"));
+  await run(1_000);
+  const all = ["created /z/n", "created /z/later"];
+  expect(events).toEqual([all, all]);
+});

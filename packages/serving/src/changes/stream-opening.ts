@@ -84,6 +84,7 @@ export function lacks({ tree }: ServingNode, open: IOpenChanges, index: number):
   // A cluster asks for the ranges that it gains, and a backup learns of them from its inventory.
   const fetches = isCluster(open) || open.takesInventory;
   if (tree.lacks(open.region, index, fetches)) return true;
+  if (isCluster(open) && tree.withholdsEarly(open.region, index)) return true;
   // Other consumers drop evicted data only with a snapshot.
   if (!fetches && tree.evictedIndex > index) return true;
   // Bookmarks tell clusters and edges of the gaps in a backend's writes.

@@ -77,6 +77,16 @@ export class PlacementView extends ContentView {
     return this.#state.admissions.lacks(region, index, fetches);
   }
 
+  /**
+   * Whether a mirror in a region that has followed this cluster up to `index` would pass over
+   * withheld writes before it gets their zone table. See `Exclusions`.
+   */
+  withholdsEarly(region: string, index: number): boolean {
+    const { exclusions, zones, cluster } = this.#state;
+    // The mirrors of other clusters wait for the table.
+    return exclusions.concerns(region, index) && zones.ownership(zonesPath).cluster === cluster;
+  }
+
   /** Whether some zone is not fully copied to edges. */
   get sparesEdges(): boolean {
     return this.#state.zones.sparesEdges;

@@ -7,6 +7,7 @@ import type { Position } from "../change.ts";
 import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
 import { isGuestOrCopy, isPlainSession } from "../sessions/guests.ts";
 import type { Admissions } from "./admissions.ts";
+import type { Exclusions } from "./exclusions.ts";
 import { evict } from "./eviction.ts";
 import { fetchTokens, keepTokens } from "./kept-tokens.ts";
 import { keepLostWrites, type LosingState } from "./lost-writes.ts";
@@ -23,6 +24,7 @@ export interface ZonedState
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
+  readonly exclusions: Exclusions;
   readonly handovers: HoldingState["handovers"] & AcquiringState["handovers"];
   readonly zoneChanges: ZoneChanges;
   readonly cursors: Map<string, Position>;
@@ -43,6 +45,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   state.zoneChanges.note(state.appliedIndex, before, state.zones);
   state.admissions.note(state.appliedIndex, before, state.zones);
   if (state.founding === undefined) return drop(state, before);
+  state.exclusions.note(state.appliedIndex, [before, state.zones], state);
   reviewLeftovers(state, before);
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
