@@ -71,8 +71,4 @@ function unconnected(details: string): string {
   return last === "" ? withoutConnection : `${withoutConnection}: ${last}`;
 }
 
-/**
- * Matches the Node.js error for a certificate issued for other hosts, and captures the requested
- * and certified hosts.
- */
 const isLost = /^(Connection dropped|Received RST_STREAM|Stream removed|read E)/;
