@@ -73,12 +73,15 @@ export class ReadRunner {
     const limits = this.#limitsOf(steps.length, deadlineAtMs, policy);
     const { zonesVersion = 0 } = this.#context.directory();
     const settle: Settle = (error, response, stream) => {
-      const isAnswered = error === undefined && response !== undefined && stream !== undefined;
-      if (isAnswered && (first.consistency === "strict" || stream.zonesVersion <= zonesVersion)) {
-        resolve({ response, stream, owner: this.#failover.clusterOf(policy) });
+      const got = { error, response, stream };
+      const isCurrent =
+        first.consistency === "strict" || (stream?.zonesVersion ?? 0) <= zonesVersion;
+      if (isCurrent && isAnswer(got)) {
+        const owner = this.#failover.clusterOf(policy);
+        resolve({ response: got.response, stream: got.stream, owner });
       } else {
-        const outcome = this.#outcomeOf(first, reading, limits, { error, response, stream });
-        resolve(this.readUntil(plan, reading, deadlineAtMs, { steps, outcome }));
+        const outcome = this.#outcomeOf(first, reading, limits, got);
+        resolve(this.readUntil(plan, reading, deadlineAtMs, { policy, steps, outcome }));
       }
     };
     this.#submit(first, policy, reading, limits, settle);
@@ -110,7 +113,7 @@ export class ReadRunner {
     let first = begun;
     let delays: Delays | undefined;
     for (;;) {
-      const policy = this.#router.policyOf(reading.path);
+      const policy = first?.policy ?? this.#router.policyOf(reading.path);
       const outcome =
         first === undefined
           ? await this.#readHedged(plan(policy), policy, reading, deadlineAtMs)
@@ -358,6 +361,8 @@ interface StepLimits {
 
 /** The steps of a plan, and the outcome of the first. */
 interface Begun {
+  /** The policy from which the steps were made. The client may have a newer one by now. */
+  readonly policy: ZonePolicy;
   readonly steps: readonly Step[];
   readonly outcome: Outcome | Promise<Outcome>;
 }
