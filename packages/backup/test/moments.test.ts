@@ -346,3 +346,24 @@ test("a mirror vouches for a zone only while its region hears from the global ti
   // Its last state is still the latest.
   expect(await chosen([mirror(501), backup("eu", 100, 700)])).toBe("us-100");
 });
+
+test("a home that has closed a zone vouches for it only while it hears what becomes of it", () => {
+  const followed = { eu: 1, global: 1 };
+  const home = (global: number, more: Partial<Layout>) => {
+    const layout = { ...layoutWith({ home: "eu" }), ...more };
+    const coveredMs = { eu: 901, global };
+    return [backup("eu", 100, 900, { coveredMs, followed, incarnations: followed, layout })];
+  };
+  const seal = { ...shop, fromMs: 400 };
+  const lifted = { ...seal, untilMs: 700 };
+  const resyncs = [{ cluster: "global", fromMs: 501, untilMs: 700 }];
+  expect(timeline(home(501, {}))).toEqual([[100, 900]]);
+  expect(timeline(home(501, { seals: [seal] }))).toEqual([[100, 500]]);
+  expect(timeline(home(801, { seals: [lifted] }))).toEqual([[100, 900]]);
+  expect(timeline(home(901, { resyncs }))).toEqual([[100, 900]]);
+  expect(timeline(home(901, { seals: [lifted], resyncs }))).toEqual([
+    [100, 500],
+    "resync",
+    [700, 900],
+  ]);
+});

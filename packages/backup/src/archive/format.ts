@@ -73,6 +73,8 @@ export interface Layout {
   readonly stores: readonly (Lifetime & Readonly<Record<"path" | "name" | "id", string>>)[];
   /** The roots of stores, while a restore replaces their content. */
   readonly switches: readonly (Lifetime & { readonly path: string })[];
+  /** The zones by prefix, while they are closed for a move or a change. Absent if none was. */
+  readonly seals?: readonly (Lifetime & { readonly path: string })[];
   /** The times in which the mirror of a cluster skipped that cluster's changes. */
   readonly resyncs: readonly (Required<Lifetime> & { readonly cluster: string })[];
   /** The groups and removed regions, for which a template has no zone. */

@@ -250,8 +250,8 @@ export class BackupMoment {
   }
 
   /** Until when a store is known to have kept its home. The table that created it has named one. */
-  #homeKnownUntil({ id, home }: KnownStore): number {
-    return Math.max(tableKnownUntil(this.manifest, home) ?? 0, this.#createdMs.get(id) ?? 0);
+  #homeKnownUntil({ id, home, root }: KnownStore): number {
+    return Math.max(tableKnownUntil(this.manifest, home, root) ?? 0, this.#createdMs.get(id) ?? 0);
   }
 
   #snapshotOrigin(store: KnownStore) {

@@ -47,6 +47,14 @@ function hasBegun({ sinceMs, coveredMs }: Lack, atMs: number, zone: Tenure | und
   return coveredMs !== undefined && (zone?.fromMs ?? 0) > (coveredMs[globalCluster] ?? 0);
 }
 
+/** The times in which the zone of a path was closed, after which it may have had another home. */
+export function sealsOf(manifest: Manifest, path: string): readonly Lifetime[] {
+  return (manifest.layout?.seals ?? []).filter(({ path: prefix, fromMs = -Infinity }) => {
+    if (!covers(prefix, path)) return false;
+    return above(manifest, path).zones.find((it) => isAlive(it, fromMs))?.path === prefix;
+  });
+}
+
 /** Whether an entry of a layout holds at a time. Infinity stands for the end of the backup. */
 export function isAlive({ fromMs = -Infinity, untilMs }: Lifetime, atMs: number): boolean {
   return fromMs <= atMs && (untilMs === undefined || atMs < untilMs);

@@ -3,7 +3,7 @@ import type { Layout, Lifetime, Manifest } from "../archive/format.ts";
 import { lastChangeMs } from "../archive/last-changes.ts";
 import { beginsMs } from "../archive/reader.ts";
 import { hasContent } from "../content/known-stores.ts";
-import { type Period, periodsOf } from "./periods.ts";
+import { isAlive, type Period, periodsOf, sealsOf } from "./periods.ts";
 
 /**
  * What is to be restored: the zone that has a path, the store that has a name, or a cluster that
@@ -82,7 +82,7 @@ export function spansOf<Backup extends Described>(
   const manifest = isOwn ? backup.manifest : coveringAtMost(backup.manifest, stay.coveredMs);
   const firstMs = beginsMs(manifest);
   const heardMs = coveredUntil(manifest, stay.home);
-  const tableMs = tableKnownUntil(manifest, stay.home);
+  const tableMs = tableKnownUntil(manifest, stay.home, stay.path);
   const knownMs = Math.min(heardMs, tableMs ?? firstMs);
   const isAged = hasAge(manifest, home) && tableMs !== undefined;
   // The cluster that lags most need not be the home, so it cannot date the snapshot.
@@ -113,7 +113,7 @@ export function spansOf<Backup extends Described>(
     return { backup, fromMs: startMs, untilMs, home, isOwn, ...traits, ...end };
   };
   const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };
-  const moves = isOwn ? [] : movesOf(manifest, stay.path);
+  const moves = isOwn ? unsealingsOf(manifest, stay.path) : movesOf(manifest, stay.path);
   const holes = holesOf(manifest, stay.path, home, moves).filter((it) => it.fromMs < stay.untilMs);
   let { fromMs } = stay;
   return [...holes, end].flatMap((hole) => {
@@ -136,15 +136,22 @@ export function coveredUntil(manifest: Manifest, home: string | undefined): numb
 }
 
 /**
- * The time up to which a backup knows that a mirrored zone has kept its home, or undefined if it
- * cannot tell. Suppose a zone moves from eu to apac while us is cut off from the global tier. The
- * mirror in us goes on following eu, which no longer writes that zone.
+ * The time up to which a backup knows that a path has kept its home, or undefined if it cannot
+ * tell. Suppose a zone moves from eu to apac while us is cut off from the global tier. The mirror
+ * in us goes on following eu, which no longer writes that zone. The same holds for eu itself, but
+ * only once it has closed the zone, since no move ends without that.
  */
-export function tableKnownUntil(manifest: Manifest, home: string | undefined): number | undefined {
+export function tableKnownUntil(
+  manifest: Manifest,
+  home: string | undefined,
+  path: string,
+): number | undefined {
   const cluster = followedAt(manifest, home);
-  const isMirrored = !["", sourceOf(manifest), globalCluster].includes(cluster);
+  const mayMissMove =
+    !["", globalCluster].includes(cluster) &&
+    (cluster !== sourceOf(manifest) || sealsOf(manifest, path).some((it) => isAlive(it, Infinity)));
   // Releases without `followed` asked no node for the age of the global tier.
-  if (!isMirrored || manifest.followed === undefined || !knows(manifest, globalCluster))
+  if (!mayMissMove || manifest.followed === undefined || !knows(manifest, globalCluster))
     return Infinity;
   return hasAge(manifest, globalCluster) ? coveredUntil(manifest, globalCluster) : undefined;
 }
@@ -187,6 +194,13 @@ function movesOf(manifest: Manifest, path: string): readonly Move[] {
   return periods.slice(1).flatMap(({ fromMs, home }, at) => {
     const former = periods[at]?.home;
     return home === former ? [] : { atMs: fromMs, clusters: [former, home, globalCluster] };
+  });
+}
+
+/** A home learns from the global tier what has become of a zone that it has closed. */
+function unsealingsOf(manifest: Manifest, path: string): readonly Move[] {
+  return sealsOf(manifest, path).flatMap(({ untilMs }) => {
+    return untilMs === undefined ? [] : { atMs: untilMs, clusters: [globalCluster] };
   });
 }
 

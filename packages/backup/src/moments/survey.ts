@@ -77,8 +77,11 @@ export class Survey {
     // Without its zones, a backup claims only the moments that it has of every cluster.
     if (typeof table === "string") return { zones: continued(this.#layout.zones, [], atMs) };
     const strict = table.zones.filter((it) => it.consistency === "strict" && it.home !== "");
+    const closed = table.zones.flatMap(({ prefix, moving }) => (moving ? { path: prefix } : []));
+    const seals = continued(this.#layout.seals ?? [], closed, atMs);
     return {
       zones: continued(this.#layout.zones, homesOf(table.zones), atMs),
+      ...(seals.length > 0 && { seals }),
       ...this.#withNonRegions(strict.map(({ home }) => home)),
     };
   }
