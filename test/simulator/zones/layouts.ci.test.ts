@@ -1,5 +1,5 @@
 /** Counters, sets and maps keep every acknowledged update while their zone changes its layout. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { homeIn } from "./policy.ts";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -31,8 +31,15 @@ test.each(changes)("%s: an idle client reads and updates the values", async (_, 
   expect(await done(at(c).replicatedSet("/z/set").values())).toEqual(["new"]);
 });
 
-test.each(changes)("%s: an update that overlaps the change counts", async (_, before, after) => {
+const overlaps = [
+  ...changes.map((change) => [...change, []] as const),
+  ...changes.map(([name, ...zones]) => [`${name}, in an upgrade`, ...zones, ["layouts"]] as const),
+];
+
+test.each(overlaps)("%s: an overlapping update counts", async (_, before, after, lacking) => {
   const { stage, client, at, done, run } = await staged(before);
+  for (const cluster of ["global", a, b, c])
+    vi.spyOn(await stage.group(cluster).led(), "lacking", "get").mockReturnValue(new Set(lacking));
   const writer = stage.client(b);
   const servers = ["global", a, b, c].flatMap((name) => stage.group(name).names);
   // An update's write arrives well after its read, and before the news of the change.
@@ -69,6 +76,20 @@ test("an idle client's read is strict in a zone that has become strict", async (
   await done(client.set("/z/n", "new"));
   const { text, receipt } = await done(at(b).get("/z/n"));
   expect([text, receipt.consistency]).toEqual(["new", "strict"]);
+});
+
+test("so is one that the new table overtakes", async () => {
+  const { stage, client, at, done, run, link } = await staged(homeIn(b));
+  await done(client.zones.put("/z", strict));
+  await done(client.create("/z/n", "old"));
+  await run(1_000);
+  link(b, "global", { delayMs: 2_000 });
+  stage.scene.link([stage.client(b).name], stage.group(b).names, { delayMs: 20 });
+  await done(client.set("/z/n", "new"));
+  const reads = [];
+  for (; reads.length < 60; await run(5)) reads.push(at(b).get("/z/n"));
+  const texts = (await done(Promise.all(reads))).map(({ text }) => text);
+  expect(new Set(texts)).toEqual(new Set(["new"]));
 });
 
 test("an element that the client has seen elsewhere is deleted once it arrives", async () => {

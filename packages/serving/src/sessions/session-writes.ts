@@ -279,15 +279,22 @@ export class SessionWrites {
     return (
       refusal ??
       this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
-      (this.#node.member.hasSoleValues ? this.#refuseUnreadable(request, operation) : undefined)
+      this.#refuseUnapplied(request, operation)
     );
   }
 
-  /** A retry of an applied write needs no value, and must get its result. */
-  #refuseUnreadable({ sequence }: IRequest, operation: Operation): Refusal | undefined {
-    const { tree } = this.#node.member;
-    const isAnswered = tree.hasAnswered({ session: this.#stream.session, sequence });
-    return isAnswered ? undefined : tree.refuseUnreadable(operation);
+  /**
+   * Refuses a write whose layout is outdated while the log cannot carry it, or that needs an
+   * unreadable value. A retry of an applied write must get its result instead.
+   */
+  #refuseUnapplied({ sequence, layout }: IRequest, operation: Operation): Refusal | undefined {
+    const { tree, lacking, hasSoleValues } = this.#node.member;
+    const assumed = lacking?.has("layouts") ? layouts[layout] : undefined;
+    const refusal =
+      (assumed && tree.refuseLayout(operation, assumed)) ??
+      (hasSoleValues ? tree.refuseUnreadable(operation) : undefined);
+    const { session } = this.#stream;
+    return refusal && tree.hasAnswered({ session, sequence }) ? undefined : refusal;
   }
 
   /**

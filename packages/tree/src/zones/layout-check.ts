@@ -8,8 +8,10 @@ import { writtenPaths } from "./withheld-writes.ts";
  * Refuses an update of a counter, a set or a map that was prepared under another zone table. It
  * would write a znode in which no reader looks.
  */
-export function refuseLayout({ zones }: State, command: Command): Failure | undefined {
-  const { layout, operation, decided } = command;
+export function refuseLayout(
+  { zones }: State,
+  { layout, operation, decided }: Pick<Command, "layout" | "operation" | "decided">,
+): Failure | undefined {
   const [written] = writtenPaths(operation);
   // A backend has already committed a decided write.
   if (written === undefined || decided !== undefined) return undefined;
