@@ -192,3 +192,26 @@ test("a move to a group is refused if its zone is removed during the first copy"
   }
   expect(fates).toEqual(new Set(["BAD_ARGUMENTS"]));
 });
+
+test("a move names the residency that has come to exclude its new home", async () => {
+  const stage = new Stage(9, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start();
+  const { client } = stage.client("us-west");
+  stage.scene.link(stage.group("global").names, stage.group("apac").names, { delayMs: 40 });
+  const fates = new Set<string>();
+  for (let delayMs = 0; delayMs <= 600; delayMs += 40) {
+    const prefix = `/z${delayMs}`;
+    await stage.done(client.zones.put(prefix, { consistency: "strict" }));
+    const moving = client.zones.move(prefix, "apac").then(
+      () => "moved",
+      ({ message }) => /may be stored only in|excludes the home/.exec(message)?.[0] ?? message,
+    );
+    await stage.scene.run(delayMs);
+    const narrowed = { residency: ["us-east", "eu-west", "us-west"] };
+    await stage.done(
+      Promise.allSettled([stage.client("eu-west").client.zones.put(prefix, narrowed)]),
+    );
+    fates.add(await stage.done(moving));
+  }
+  expect(fates).toEqual(new Set(["may be stored only in", "excludes the home", "moved"]));
+});

@@ -1,6 +1,6 @@
 import { sleep } from "@meridian/serving";
 import { defaultReplicate, type Zone, zonesPath } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import type { ZoneEntry } from "@meridian/zones";
 import type { Homes } from "./move-drain.ts";
 import type { HomedZone } from "./move-refusal.ts";
@@ -83,7 +83,7 @@ export async function firstCopy(
         .copy(from, prefix, clock.nowMs() + silentMs, [reached])
         .catch((error: unknown) => {
           // The old home stops following the new one if another change ends the copy.
-          if (!isOver()) throw error;
+          if (!isOver() || !hasCode(error, "REGION_UNAVAILABLE")) throw error;
         });
       const others = homes.groups.filter((group) => group !== to);
       await Promise.all(others.map((group) => asked.copyIfAny(group, prefix, [reached])));

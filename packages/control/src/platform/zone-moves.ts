@@ -155,7 +155,17 @@ export class ZoneMoves {
     return [from, to].some((home) => this.#context.member.tree.isGroup(home));
   }
 
+  /**
+   * Whether another change has made it pointless to wait for the new home. This is so whenever the
+   * seal would be refused, which then tells the caller why.
+   */
   #isOutdated(homes: Homes): boolean {
+    try {
+      this.#movable(homes.prefix, homes.to);
+    } catch (error) {
+      if (error instanceof MeridianError) return true;
+      throw error;
+    }
     return this.#hasLeft(homes) || this.#lacksCopy(homes);
   }
 

@@ -231,6 +231,17 @@ const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] 
   ],
   [
     "stuck",
+    "a move is rolled back for another cause than its rival",
+    (isWrong) => {
+      const to = { home: "us-west" };
+      const why = isWrong ? "apac has received only 1 of the 2 znodes" : "the move was cancelled";
+      const message = `it remains in us-west, which accepts writes again: ${why}`;
+      const rollback = { ...move("apac"), outcome: "REGION_UNAVAILABLE", message };
+      return { rounds: [{ to, changes: [put(to), rollback] }] };
+    },
+  ],
+  [
+    "stuck",
     "the refusal of a move is in doubt, though no residency has narrowed",
     (isWrong) => {
       const to = { home: "us-west", ...(!isWrong && { residency: ["us-west"] }) };
