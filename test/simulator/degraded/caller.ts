@@ -100,10 +100,11 @@ export class Caller {
    */
   get versionErrors(): readonly string[] {
     const { world, rules } = this.trial;
-    const cursors = world.tiers.group(this.process.region).leader?.tree.cursors();
+    const { leader } = world.tiers.group(this.process.region);
     const isAhead = decodeToken(this.client.token).some(({ cluster, index }) => {
       const isApart = [cluster, this.process.region].includes(this.#faults.region);
-      return isApart && index > (cursors?.get(cluster)?.index ?? Infinity);
+      const cursor = leader?.tree.cursors().get(cluster);
+      return isApart && cursor !== undefined && index > (leader?.reach(cursor) ?? Infinity);
     });
     return ["BAD_VERSION", ...(rules.consistency === "eventual" && isAhead ? ["STALE"] : [])];
   }
