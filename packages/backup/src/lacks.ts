@@ -48,17 +48,7 @@ export function splitLacks(
   after: NodeRecord,
 ): readonly Lack[] {
   const outdated = lacks.filter(({ sinceMs }) => sinceMs !== undefined);
-  if (outdated.length === 0) return [];
-  const old = tableOf(before);
-  const now = tableOf(after);
-  if (typeof old === "string" || typeof now === "string") return [];
-  const roots = now.roots(Object.keys(incarnations));
-  return outdated.flatMap((lack) => {
-    const left = roots.filter(
-      (it) => old.isInRange(lack.path, it) && !now.isInRange(lack.path, it),
-    );
-    return left.map((path) => ({ ...lack, path }));
-  });
+  return partedFrom(outdated, before, after, Object.keys(incarnations));
 }
 
 /**
@@ -71,16 +61,26 @@ export function joinedLacks(
   before: NodeRecord | undefined,
   after: NodeRecord,
 ): readonly Lack[] {
-  if (withheld.length === 0) return [];
-  const old = tableOf(before);
-  const now = tableOf(after);
-  if (typeof old === "string" || typeof now === "string") return [];
-  const roots = old.roots(Object.keys(incarnations));
-  return withheld.flatMap((lack) => {
-    const joined = roots.filter(
-      (it) => now.isInRange(lack.path, it) && !old.isInRange(lack.path, it),
+  return partedFrom(withheld, after, before, Object.keys(incarnations));
+}
+
+/** The zones of the table `apart` that the table `together` has within one of the lacks. */
+function partedFrom(
+  lacks: readonly Lack[],
+  together: NodeRecord | undefined,
+  apart: NodeRecord | undefined,
+  clusters: readonly string[],
+): readonly Lack[] {
+  if (lacks.length === 0) return [];
+  const joint = tableOf(together);
+  const parted = tableOf(apart);
+  if (typeof joint === "string" || typeof parted === "string") return [];
+  const roots = parted.roots(clusters);
+  return lacks.flatMap((lack) => {
+    const own = roots.filter(
+      (it) => joint.isInRange(lack.path, it) && !parted.isInRange(lack.path, it),
     );
-    return joined.map((path) => ({ ...lack, path }));
+    return own.map((path) => ({ ...lack, path }));
   });
 }
 

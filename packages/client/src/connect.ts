@@ -210,7 +210,6 @@ function contextOf(
   const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
     options;
   const refreshTopology = (): Promise<void> => topology.refresh();
-  const reachZones = (version: number, at: string): void => void topology.reach(version, at);
   const limits = limitsOf(options);
   const plain = pipelineContextOf(parts, limits, token);
   const pipelineContext: PipelineContext = {
@@ -245,7 +244,7 @@ function contextOf(
     directory,
     refreshTopology,
     listen,
-    reachZones,
+    reachZones: plain.onZones.bind(plain),
   };
   const scope = new Scope(runtime);
   const scoped = { scope, runtime: scope.runtime };

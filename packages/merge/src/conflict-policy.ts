@@ -131,9 +131,12 @@ export function concurrentValues(rule: ConflictRule, state: ReplicatedValue): re
   return values.length < 2 ? values : values.toSorted(orderOf(rule));
 }
 
+/** The conflict policies under which every value of a zone must be of the type that they name. */
+export const typedPolicies: ReadonlySet<string> = new Set(["counter", "set", "map"]);
+
 /** Whether a policy picks one of the concurrent values instead of merging them. */
 export function choosesValue({ conflict }: ConflictRule): boolean {
-  return conflict !== "counter" && conflict !== "set" && conflict !== "map";
+  return !typedPolicies.has(conflict);
 }
 
 /** Whether the node appears deleted to readers, because no value survived or a delete won. */

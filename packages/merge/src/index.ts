@@ -12,6 +12,7 @@ export {
   keepsSiblings,
   lostValues,
   shownValue,
+  typedPolicies,
   unfitData,
   unfitWrite,
   writeValue,

@@ -184,6 +184,7 @@ export {
   comparePaths,
   isWithin,
   joinPath,
+  layoutOf,
   mayCopy,
   mayHold,
   moveKeys,

@@ -3,7 +3,7 @@
  * is cut off from the zone's home. Recipes ask this table, the manual's page is generated from it,
  * and the simulator compares every cell with what calls answer.
  */
-import { typedPolicies } from "./layout.ts";
+import { typedPolicies } from "@meridian/merge";
 import type { ZonePolicy } from "./ownership.ts";
 
 /** An operation or a recipe. `owned-znode` is the creation of an ephemeral or sequential znode. */

@@ -1,11 +1,10 @@
+import { typedPolicies } from "@meridian/merge";
+
 /**
  * How a zone stores a counter, a set or a map. `whole`: in the znode at its path. `spread`: in
  * children of that znode, so that concurrent updates in several regions do not replace each other.
  */
 export type Layout = "whole" | "spread";
-
-/** The conflict policies under which every value of a zone must be of the type that they name. */
-export const typedPolicies: ReadonlySet<string> = new Set(["counter", "set", "map"]);
 
 /** The layout of a zone's counters, sets and maps. */
 export function layoutOf(zone: Readonly<Record<"consistency" | "conflict", string>>): Layout {

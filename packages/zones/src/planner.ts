@@ -1,5 +1,4 @@
-import { typedPolicies } from "./layout.ts";
-import { keepsSiblings } from "@meridian/merge";
+import { keepsSiblings, typedPolicies } from "@meridian/merge";
 import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
 import type { Ownership } from "./ownership.ts";

@@ -1,5 +1,5 @@
 import { CounterState, textOf, unreadable } from "@meridian/client/rules";
-import { joinPath, type Zone } from "@meridian/tree";
+import { joinPath, layoutOf, type Zone } from "@meridian/tree";
 import {
   errorCodeName,
   hasCode,
@@ -18,9 +18,7 @@ export async function add(call: RecipeCall, { path, amount }: IAddRequest): Prom
 
 /** Reads the counter at a path of a zone. */
 export async function getCounter(call: RecipeCall, path: string, zone: Zone): Promise<number> {
-  if (zone.consistency === "eventual" && zone.conflict !== "counter") {
-    return await sumOfShares(call, path);
-  }
+  if (layoutOf(zone) === "spread") return await sumOfShares(call, path);
   try {
     return valueIn(path, (await call.execute({ get: { path } })).response.node);
   } catch (error) {

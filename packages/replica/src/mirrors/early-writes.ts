@@ -1,7 +1,8 @@
 import type { Clock } from "@meridian/serving";
-import { globalCluster, isUncovered, zonesPath, type ZoneTable } from "@meridian/tree";
+import { globalCluster, isUncovered, type ZoneTable } from "@meridian/tree";
 import type { IBookmark, ITransaction } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
+import { tableAgeMs } from "./subtree-ages.ts";
 
 /**
  * Detects the writes on one stream that may have overtaken their zone table.
@@ -109,12 +110,8 @@ export class EarlyWrites {
 
   /** Whether this region has every table that the origin can have had at a local time. */
   #hasTableOf(atMs: number): boolean {
-    const { tree, contact } = this.#replica;
-    const { cluster = globalCluster } = tree.ownership(zonesPath);
-    // The cluster that stores the table sends it in order with its writes.
-    if (cluster === this.#origin || cluster === tree.cluster) return true;
     const nowMs = this.#clock.nowMs();
-    const { index = 0 } = tree.cursors().get(cluster) ?? {};
-    return nowMs - contact.freshness.ageMs(cluster, index, nowMs) > atMs;
+    const ageMs = tableAgeMs(this.#replica, this.#origin, nowMs);
+    return ageMs === undefined || nowMs - ageMs > atMs;
   }
 }

@@ -1,5 +1,5 @@
 import { parseCounter, utf8Bytes, utf8Text } from "@meridian/merge";
-import { nameOf, parentOf, quote } from "@meridian/zones";
+import { layoutOf, nameOf, parentOf, quote } from "@meridian/zones";
 import { refuseByRules } from "../access/access-check.ts";
 import type { NodeOperation } from "../command.ts";
 import type { Failure } from "../failure.ts";
@@ -48,7 +48,7 @@ export function otherShares(
   if (nameOf(path) !== cluster) return [];
   const counter = parentOf(path);
   const { zone } = zones.ownership(counter);
-  if (zone.consistency !== "eventual" || zone.conflict === "counter") return [];
+  if (layoutOf(zone) === "whole") return [];
   const isOutside = (each: string): boolean => zones.ownership(each).zone !== zone;
   if (isOutside(path)) return [];
   const refusal = rules && refuseByRules(rules, identities, "list", counter);

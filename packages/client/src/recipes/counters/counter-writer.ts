@@ -1,5 +1,5 @@
 import { hasCode, MeridianError } from "@meridian/wire";
-import { kindOf, type Use } from "@meridian/zones";
+import { kindOf, layoutOf, type Use } from "@meridian/zones";
 import type { Done } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import { Withdrawal } from "../../routing/submission.ts";
@@ -116,8 +116,9 @@ export class CounterWriter {
 
   /** Unless an eventual zone merges counts, each region has a node that no other one writes. */
   get #place(): Place {
-    const pinned = this.#renewing.context.router.pinOf(this.#path);
-    const isOwn = pinned !== undefined && !this.#isPlain;
+    const { router } = this.#renewing.context;
+    const pinned = router.pinOf(this.#path);
+    const isOwn = layoutOf(router.policyOf(this.#path)) === "spread";
     return { path: isOwn ? `${this.#path}/${pinned}` : this.#path, pinned };
   }
 

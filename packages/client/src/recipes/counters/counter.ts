@@ -1,4 +1,5 @@
 import { hasCode, MeridianError } from "@meridian/wire";
+import { layoutOf } from "@meridian/zones";
 import { readable } from "../../operations/child-list.ts";
 import { textOf } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -170,8 +171,7 @@ export class Counter extends Recipe<WriterContext> {
    * updates.
    */
   get #isShared(): boolean {
-    const { consistency, conflict } = this.context.router.policyOf(this.path);
-    return consistency === "eventual" && conflict !== "counter";
+    return layoutOf(this.context.router.policyOf(this.path)) === "spread";
   }
 
   #take(use: CounterUse, step: CounterStep, options: WaitOptions): Promise<Stepped> {

@@ -1,5 +1,6 @@
 import { canonicalJson } from "@meridian/merge";
 import { hasCode, MeridianError } from "@meridian/wire";
+import { layoutOf } from "@meridian/zones";
 import { readable } from "../../operations/child-list.ts";
 import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
@@ -92,10 +93,8 @@ export class Parts {
   }
 
   get #isSpread(): boolean {
-    const { consistency, conflict } = this.#context.router.policyOf(this.#path);
-    if (consistency === "eventual" && conflict === "lww") return true;
     requireUse(this.#context, this.#path, this.#format.kind);
-    return false;
+    return layoutOf(this.#context.router.policyOf(this.#path)) === "spread";
   }
 
   #childOf(key: string): string {
