@@ -367,3 +367,14 @@ test("a home that has closed a zone vouches for it only while it hears what beco
     [700, 900],
   ]);
 });
+
+test("a mirror that has no moment under a zone's new home still has its last state", async () => {
+  const followed = { eu: 1, us: 1, global: 1 };
+  const layout = layoutWith({ home: "us", untilMs: 500 }, { home: "eu", fromMs: 500 });
+  const coveredMs = { eu: 901, us: 901, global: 500 };
+  const mirror = backup("us", 100, 900, { coveredMs, followed, incarnations: followed, layout });
+  const all = [mirror, backup("eu", 600, 700, { layout })];
+  expect(timeline(all).flat().filter(Number.isFinite)).toEqual([100, 499, 600, 700]);
+  expect(await chosen(all, 800)).toBe("eu-600");
+  expect(await chosen(all)).toBe("us-100");
+});

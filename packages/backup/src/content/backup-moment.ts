@@ -12,7 +12,14 @@ import {
   zonesPath,
 } from "@meridian/tree";
 import type { Manifest, NodeRecord, Transaction } from "../archive/format.ts";
-import { type Damage, listBackups, lostManifest, type Moment, replay } from "../archive/reader.ts";
+import {
+  beginsMs,
+  type Damage,
+  listBackups,
+  lostManifest,
+  type Moment,
+  replay,
+} from "../archive/reader.ts";
 import { lackInWords, lacksOf, subtreeOf } from "../lacks.ts";
 import {
   alternativeTo,
@@ -251,7 +258,9 @@ export class BackupMoment {
 
   /** Until when a store is known to have kept its home. The table that created it has named one. */
   #homeKnownUntil({ id, home, root }: KnownStore): number {
-    return Math.max(tableKnownUntil(this.manifest, home, root) ?? 0, this.#createdMs.get(id) ?? 0);
+    // A snapshot that does not know its age has the time at which it was read.
+    const tableMs = tableKnownUntil(this.manifest, home, root) ?? beginsMs(this.manifest);
+    return Math.max(tableMs, this.#createdMs.get(id) ?? 0);
   }
 
   #snapshotOrigin(store: KnownStore) {

@@ -70,7 +70,7 @@ export function momentsOf<Backup extends Described>(
 ): Moments<Backup> {
   const { spans, forks } = historiesOf(backups, target);
   const sound = spans
-    .filter((it) => it.backup.manifest.lost === undefined && !it.isPartial)
+    .filter((it) => it.backup.manifest.lost === undefined && !it.isPartial && hasMoments(it))
     .flatMap((it) => outside(forks, it));
   const intervals = intervalsOf(sound);
   const latestMs = intervals.at(-1)?.untilMs;
@@ -108,6 +108,10 @@ export function forkAt<Backup extends Described>(
   );
 }
 
+function hasMoments({ fromMs, untilMs }: Span): boolean {
+  return fromMs <= untilMs;
+}
+
 /** The parts of a span before and after the forks. */
 function outside(forks: readonly Fork[], span: Span): readonly Span[] {
   return forks.reduce(
@@ -132,7 +136,9 @@ export function spanAt<Backup extends Described>(
   timeMs: number,
 ): Span<Backup> | undefined {
   const reachMs = (span: Span): number => Math.min(lastStateMs(span), timeMs);
-  const begun = spans.filter(({ fromMs }) => fromMs <= timeMs);
+  const begun = spans.filter(
+    (it) => it.fromMs <= timeMs && (timeMs === Infinity || hasMoments(it)),
+  );
   const ranked = (timeMs === Infinity ? begun.toReversed() : begun).toSorted(
     (a, b) =>
       reachMs(b) - reachMs(a) ||

@@ -19,7 +19,10 @@ export interface Described {
   readonly manifest: Manifest;
 }
 
-/** The moments `[fromMs, untilMs]` that one backup has of a target, under one home. */
+/**
+ * The moments `[fromMs, untilMs]` that one backup has of a target, under one home. A span with
+ * `followedMs` may have none, and then counts only for its last state.
+ */
 export interface Span<Backup extends Described = Described> {
   readonly backup: Backup;
   readonly fromMs: number;
@@ -101,8 +104,8 @@ export function spansOf<Backup extends Described>(
     const untilMs = Math.min(coveredMs, endMs - 1);
     // The snapshot of a mirror that lags shows a moment before the backup began.
     const startMs = fromMs === -Infinity ? Math.min(firstMs, coveredMs) : Math.max(firstMs, fromMs);
-    if (untilMs < startMs) return [];
     const followedMs = Math.min(heardMs, endMs - 1);
+    if (Math.max(untilMs, followedMs) < startMs) return [];
     const leftMs = endMs === stay.untilMs && next?.fromMs === endMs ? endMs : undefined;
     const end = {
       cutMs: endMs,
