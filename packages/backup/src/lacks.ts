@@ -157,6 +157,8 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
         `${path}: ${region} has no complete mirror of ${home} yet; back it up from that region, ` +
         "or retry later"
       );
+    case "resync":
+      return `${path}, which ${region} has had to copy anew; a later backup has it`;
     default:
       return `${path}, which ${region} does not hold; back it up from ${home || "a region"}`;
   }

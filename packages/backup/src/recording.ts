@@ -208,14 +208,16 @@ export class Recording {
       this.#withheld = withheld;
       for (const position of reached) this.#writer.reach(position);
       for (const numbering of numberings) this.#writer.number(numbering);
-      await this.#writer.lack(this.manifest.isWhole ? this.#lacksFromNow() : withheld);
+      await this.#writer.lack(
+        this.manifest.isWhole ? this.#lacksFromNow() : withheld.map(initially),
+      );
       if (losses.length === 0) continue;
       const encoded = losses.map((loss) => base64Of(Loss.encode(loss)));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
     }
   }
 
-  /** What the node withholds. If a mirror is reseeded, its data arrives as ordinary changes. */
+  /** What the node withholds. If a whole mirror is reseeded, it arrives as ordinary changes. */
   #lacksFromNow(): readonly Lack[] {
     const since = { sinceMs: this.#latestMs, coveredMs: this.#writer.coveredMs };
     const lasting = this.#withheld.filter(({ cause }) => cause !== "uncopied");
@@ -288,6 +290,11 @@ export class Recording {
         return this.#options.onAges?.(event.ages);
     }
   }
+}
+
+/** A lack of the snapshot. It cannot tell a range that is copied anew from one that is new. */
+function initially(lack: Lack): Lack {
+  return lack.cause === "resync" ? { ...lack, cause: "uncopied" } : lack;
 }
 
 /** A change as a backup keeps it. */

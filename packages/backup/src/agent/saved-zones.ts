@@ -19,7 +19,13 @@ export interface Holdings {
 }
 
 /** The lacks of a zone that has just come to a cluster. The next snapshot ends them. */
-const passingCauses: ReadonlySet<string> = new Set(["moved", "tier", "group", "uncopied"]);
+const passingCauses: ReadonlySet<string> = new Set([
+  "moved",
+  "tier",
+  "group",
+  "uncopied",
+  "resync",
+]);
 
 /**
  * Lists how far each zone that a cluster writes can be restored. The backups of another

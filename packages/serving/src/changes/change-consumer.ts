@@ -293,7 +293,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   /** Sends inventory updates. Returns true if more must be sent before the next change. */
   #sendInventory(isPeriodic: boolean): boolean {
     if (!this.#mayGoOn || !(this.#inventory?.isDue === true || isPeriodic)) return false;
-    const inventory = this.#inventory?.next();
+    const inventory = this.#inventory?.next(this.#cursor);
     if (inventory !== undefined) this.#stream.send({ inventory });
     return this.#inventory?.isDue === true;
   }

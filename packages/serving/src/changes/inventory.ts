@@ -1,4 +1,12 @@
-import { isInGroup, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
+import {
+  expandPrefix,
+  isInGroup,
+  isWithin,
+  type Loss,
+  mayHold,
+  type Zone,
+  ZoneTable,
+} from "@meridian/tree";
 import type { Encodable, IBookmark, IInventory, IOpenChanges, IWithheld } from "@meridian/wire";
 import { recordHiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
@@ -58,13 +66,16 @@ export class Inventory {
     return inventory && { inventory };
   }
 
-  /** The content of the next frame; undefined if the consumer is up to date. */
-  next(): Encodable<IInventory> | undefined {
+  /**
+   * The content of the next frame; undefined if the consumer is up to date. `cursor` is the local
+   * index up to which it has the changes.
+   */
+  next(cursor: number): Encodable<IInventory> | undefined {
     if (!this.#open.takesInventory) return this.#nextOmitted();
     const { tree } = this.#member;
     this.#torn = tornIn(tree);
     this.#jumps = jumpsIn(tree);
-    const withheld = this.#withheld();
+    const withheld = this.#withResynced(this.#withheld(), cursor);
     const losses = this.#nextLosses();
     const reached = [positionOf(this.#member), ...tree.cursors().values()];
     const own = { origin: tree.cluster, incarnation: tree.incarnation, jumps: tree.jumps };
@@ -104,9 +115,34 @@ export class Inventory {
     }
     return this.#roots.flatMap((path) => {
       const cause = this.#causeAt(path);
-      const { cluster: home = "", residency = [] } = tree.ownership(path);
-      return cause === undefined ? [] : [{ path, cause, home, residency }];
+      return cause === undefined ? [] : this.#entryOf(path, cause);
     });
+  }
+
+  /**
+   * Adds the ranges that the tree has lacked at any time after an index. The history omits their
+   * writes of that time, and their copy does not name the nodes that an eviction has removed.
+   */
+  #withResynced(withheld: readonly IWithheld[], index: number): readonly IWithheld[] {
+    const { tree } = this.#member;
+    const { lacks } = tree.ranges;
+    const { roots } = this.#access;
+    const ranges = lacks.since(index);
+    if (ranges.length === 0) return withheld;
+    const paths = ranges
+      .flatMap(({ prefix }) => expandPrefix(prefix, tree.regions))
+      .flatMap((path) => (roots.some((root) => isWithin(path, root)) ? path : []));
+    const resynced = [...new Set([...paths, ...this.#roots])].filter((path) => {
+      const { cause = "uncopied" } = withheld.find((it) => it.path === path) ?? {};
+      return cause === "uncopied" && lacks.originAt(path, false, index) !== undefined;
+    });
+    const others = withheld.filter(({ path }) => !resynced.includes(path));
+    return [...others, ...resynced.map((path) => this.#entryOf(path, "resync"))];
+  }
+
+  #entryOf(path: string, cause: string): IWithheld {
+    const { cluster: home = "", residency = [] } = this.#member.tree.ownership(path);
+    return { path, cause, home, residency };
   }
 
   #causeAt(path: string): string | undefined {

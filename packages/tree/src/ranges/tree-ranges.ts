@@ -11,7 +11,7 @@ import { missingReleases } from "./releases.ts";
 /** What a tree offers for handovers and copies of ranges. */
 export interface TreeRanges {
   readonly lacks: Readonly<
-    Pick<Lacks, "all" | "at" | "since" | "hides" | "hasGapAfter" | "isMerged">
+    Pick<Lacks, "all" | "at" | "since" | "hides" | "hasGapAfter" | "isMerged" | "originAt">
   >;
   /** See `readPart`. */
   read(prefix: string, afterPath: string, bytesMax: number): RangePart;

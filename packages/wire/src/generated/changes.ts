@@ -713,7 +713,8 @@ export interface IWithheld {
    * Why the zone is omitted. "residency": the producer's region may not hold it. "caller": the
    * caller's region may not hold it. "tier": the global tier holds only strict zones. "uncopied":
    * the producer has not mirrored the zone's home yet. "group": the producer does not store this
-   * zone of a group. "edge": the producer is an edge that does not mirror it.
+   * zone of a group. "edge": the producer is an edge that does not mirror it. "resync", for a
+   * backup: the producer has had to copy the zone anew, and the changes that follow omit writes.
    */
   readonly cause: string;
   /** Cluster that owns the zone; empty for an eventual zone. */
