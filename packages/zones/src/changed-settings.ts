@@ -1,3 +1,4 @@
+import { globalCluster } from "./ownership.ts";
 import type {
   AckSettings,
   EdgeSettings,
@@ -61,15 +62,21 @@ function policyFrom(
   above: ZoneSettings | undefined,
   { home = above?.home }: ZoneChange,
 ): ZoneChange {
-  if (above === undefined || (home ?? "") !== (above.home ?? "")) return {};
+  if (above === undefined || !isSameOwner(home, above.home)) return {};
   const { conflict = "lww", priority, degraded, replicate = "all", strictReads } = above;
   return {
     ...(conflict !== "lww" && { conflict }),
     ...(priority && { priority }),
-    ...(strictReads && { strictReads }),
+    // Local reads need mirrors, and a zone that names its group has none by default.
+    ...(strictReads && { strictReads, ...(home === globalCluster && { replicate }) }),
     ...(degraded === "provisional" && { degraded }),
     ...(replicate !== "all" && { replicate }),
   };
+}
+
+/** Whether two zones of one kind have the same owner. No home means the global tier. */
+function isSameOwner(home: string | undefined, other: string | undefined): boolean {
+  return (home || globalCluster) === (other || globalCluster);
 }
 
 /** The home of a changed zone. A part of a group's zone is stored wherever that zone is. */
