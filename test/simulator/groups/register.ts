@@ -1,4 +1,4 @@
-import { MeridianError, type Watch, type WatchOptions } from "@meridian/client";
+import { MeridianError, type Watch, type WatchEvent, type WatchOptions } from "@meridian/client";
 import type { HistoryEvent } from "../../linearizability/history.ts";
 import { judge } from "../../linearizability/judge.ts";
 import type { ClientProcess } from "../platform/client-process.ts";
@@ -22,6 +22,8 @@ export class Register {
   readonly #history: HistoryEvent[] = [];
   /** The open watches, and the version that each has reached. */
   readonly #heard = new Map<Watch, number>();
+  /** The names of the clients that have written, read or heard of the node. */
+  readonly #informed = new Set<string>();
   readonly #users: Promise<void>[] = [];
   #isOver = false;
   #hurriesUntilMs = 0;
@@ -37,7 +39,9 @@ export class Register {
   /** Creates the node, and starts the clients once every mirror has it. */
   async start(): Promise<void> {
     const stage = this.#stage;
-    await stage.done(stage.client("apac").client.create(this.#path, "0"));
+    const creator = stage.client("apac");
+    await stage.done(creator.client.create(this.#path, "0"));
+    this.#informed.add(creator.name);
     await stage.scene.run(1_000);
     for (const process of stage.clients) {
       this.#users.push(this.#use(process));
@@ -86,6 +90,7 @@ export class Register {
         const what = `${name}: ${kind} of ${key} at ${receipt.servedBy.node}`;
         must(stat.version >= seen, () => `${what} gave version ${stat.version} after ${seen}`);
         seen = stat.version;
+        this.#informed.add(name);
         this.#counter.count(`register: ${kind}`);
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
@@ -106,7 +111,7 @@ export class Register {
       const options = { recursive, ...this.#draw<WatchOptions>([{}, { consistency: "strict" }]) };
       const what = `${name}: a watch ${JSON.stringify(options)} of ${this.#path}`;
       try {
-        await this.#follow(client.watch(recursive ? this.#zone : this.#path, options), what);
+        await this.#follow(client.watch(recursive ? this.#zone : this.#path, options), name, what);
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
         const isDue = error.code === "COMPACTED" || (recursive && error.code === "UNSUPPORTED");
@@ -117,21 +122,45 @@ export class Register {
     }
   }
 
-  async #follow(watch: Watch, what: string): Promise<void> {
+  async #follow(watch: Watch, name: string, what: string): Promise<void> {
+    const wasInformed = this.#informed.has(name);
     try {
       await watch.ready;
       if (!this.#isOver) this.#heard.set(watch, -1);
       for await (const { path, kind, stat, position } of watch) {
         if (path !== this.#path) continue;
         const [last, version] = [this.#heard.get(watch) ?? -1, stat?.version ?? -1];
-        must(kind === "changed" && (last === -1 || version === last + 1), () => {
+        must(mayFollow({ last, wasInformed }, kind, version), () => {
           return `${what} got "${kind}" ${version} after ${last}, at ${JSON.stringify(position)}`;
         });
         this.#heard.set(watch, version);
+        this.#informed.add(name);
         this.#counter.count("events");
       }
     } finally {
       this.#heard.delete(watch);
     }
   }
+}
+
+/** What the client of a watch knows of the register. */
+interface Watcher {
+  /** The version of the watch's last event, or -1 before its first. */
+  readonly last: number;
+  /** Whether the client had seen the node when the watch began. */
+  readonly wasInformed: boolean;
+}
+
+/**
+ * Whether an event may be the next of a watch. A watch starts at its server's state, which need
+ * only include what the client has seen. A server that has just restarted may not have applied the
+ * node's creation again, so a client that has never seen the node may hear of that first.
+ */
+export function mayFollow(
+  { last, wasInformed }: Watcher,
+  kind: WatchEvent["kind"],
+  version: number,
+): boolean {
+  if (kind === "created") return !wasInformed && last === -1 && version === 0;
+  return kind === "changed" && (last === -1 || version === last + 1);
 }
