@@ -257,3 +257,16 @@ test("a move adds no mirror to a zone whose entry spells out that it has no acks
   await done(client.zones.move("/z", b));
   expect(await done(client.zones.show("/z"))).toMatchObject({ replicate: [b] });
 });
+
+test.each(["global", "red"])("a zone keeps its mirrors if %s copies it already", async (group) => {
+  const { client, done, at } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
+  for (const home of [group, a]) await done(client.zones.move("/z", home));
+  // The new zone inherits the copy that the group has kept, and does not spell out `replicate`.
+  await done(client.zones.put("/z/part", { edge: "on-demand" }));
+  await done(client.zones.move("/z/part", group));
+  await done(client.create("/z/part/n", "mirrored"));
+  const watch = client.watch("/z", { recursive: true });
+  await done(watch.ready);
+  watch.close();
+  expect(await done(at(c).zones.show("/z/part"))).toMatchObject({ home: group, replicate: "all" });
+});

@@ -15,8 +15,12 @@ const pollMs = 50;
 
 /** Returns a zone that a further cluster copies. Its mirrors stay as they are. */
 export function copiedTo(zone: HomedZone, stored: ZoneEntry, cluster: string): ZoneEntry {
-  const { replicate = defaultReplicate(stored), copiedBy = [] } = zone;
-  return { ...zone, replicate, copiedBy: [...copiedBy, cluster] };
+  return { ...keepingMirrors(zone, stored), copiedBy: [...(zone.copiedBy ?? []), cluster] };
+}
+
+/** Returns a zone that spells out the `replicate` of its entry. The default depends on the home. */
+export function keepingMirrors(zone: ZoneEntry, stored: ZoneEntry = zone): ZoneEntry {
+  return { ...zone, replicate: zone.replicate ?? defaultReplicate(stored) };
 }
 
 /** Returns a zone that has arrived at a home that copied it. The old home keeps a copy. */

@@ -6,7 +6,7 @@ import { drain, type Drained, drainMaxMs, type Homes, refuseSplit } from "./move
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { type Tables, theNode } from "./tables.ts";
-import { arrived, keepingAcks, uncopied } from "./move-copies.ts";
+import { arrived, keepingAcks, keepingMirrors, uncopied } from "./move-copies.ts";
 
 /** The last completed step of a move. */
 export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken back";
@@ -200,7 +200,12 @@ export function switched(
   const isGroup = !tree.regions.includes(to);
   const there =
     tree.isGroup(from) || isGroup
-      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, left, isGroup)
+      ? arrived(
+          { ...table.placementAt(prefix)?.dormant, ...keepingMirrors(zone) },
+          move,
+          left,
+          isGroup,
+        )
       : uncopied(keepingAcks(zone, from, to), to);
   return { ...there, home: to, moved };
 }

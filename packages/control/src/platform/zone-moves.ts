@@ -16,7 +16,7 @@ import { checkQuotas, type HomedZone, movableZone } from "./move-refusal.ts";
 import { MoveRun, type SealedMove, switched, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
-import { arrived, copiedTo, firstCopy } from "./move-copies.ts";
+import { arrived, copiedTo, firstCopy, keepingMirrors } from "./move-copies.ts";
 import { checkStore, isStoreZone } from "./store-moves.ts";
 
 /** Maximum time that a caller waits for the next step before receiving a response anyway. */
@@ -125,7 +125,8 @@ export class ZoneMoves {
     const zone = this.#movable(prefix, to);
     const move = { ...homes, id: "rehearsal" };
     if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
-    const entry = switched(member.tree, zone, move, { old, copy: old });
+    const sealed = keepingMirrors(zone, zoneAt(tables.zones, prefix));
+    const entry = switched(member.tree, sealed, move, { old, copy: old });
     const table = utf8Bytes(JSON.stringify(zonesWith(tables.zones, prefix, entry)));
     const { error, zoneFit } = await checkZones(member, table, { isOwn: true });
     const [misfit] = zoneFit?.misfits ?? [];
