@@ -8,7 +8,7 @@ export const forgetMs = 10_000;
  * for `openAfterMs` without a success, and until the view finds a leader.
  */
 export class CircuitBreaker {
-  /** Number of failures since the last success. */
+  /** Number of failures since the last success, or since the breaker last forgot them. */
   failures = 0;
   readonly #openAfterMs: number;
   readonly #isLed: () => boolean;
@@ -21,13 +21,14 @@ export class CircuitBreaker {
     this.#isLed = isLed;
   }
 
-  /** Records that the cluster responded, or that a member with a leader accepted a stream. */
+  /** Records that the cluster responded, or that a member named its leader on a stream. */
   succeeded(): void {
     this.failures = 0;
   }
 
   /** Records that a member was unreachable, or that the cluster did not respond in time. */
   failed(nowMs: number): void {
+    if (nowMs - this.#failedAtMs >= forgetMs) this.failures = 0;
     if (this.failures === 0) this.#failingSinceMs = nowMs;
     this.failures += 1;
     this.#failedAtMs = nowMs;

@@ -226,7 +226,7 @@ export class Connector {
         onDown: (from, error) => this.#onDown(from, error),
         onMoveAsked: (from, node) => void this.#moveAsAsked(from, node),
         onZones: (version) => events.onZones(version, place.address),
-        onLeader: (from) => this.#considerLeaderLater(from),
+        onLeader: (from) => this.#onLeader(from),
         waitedMs: () => events.waitedMs(),
         expiresAtMs: () => events.expiresAtMs(),
         restMs: () => events.restMs(),
@@ -249,6 +249,12 @@ export class Connector {
     if (this.#stream !== stream) return;
     this.#considerLeader(stream);
     if (this.stream !== undefined) this.#options.events.onReady();
+  }
+
+  /** A node that had no leader at the welcome shows only now that the outage is over. */
+  #onLeader(stream: NodeStream): void {
+    this.#options.breaker.succeeded();
+    this.#considerLeaderLater(stream);
   }
 
   #considerLeader(stream: NodeStream): void {

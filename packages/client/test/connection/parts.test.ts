@@ -23,6 +23,14 @@ test("a breaker opens when nothing has worked for long, and closes with a leader
   expect(breaker.isOpen(5_001)).toBe(false);
 });
 
+test("a new failure does not revive those that a breaker has forgotten", () => {
+  const breaker = new CircuitBreaker(5_000, () => false);
+  for (const atMs of [0, 100, 5_000, 15_000]) breaker.failed(atMs);
+  expect(breaker.isOpen(15_001)).toBe(false);
+  for (const atMs of [15_100, 15_200]) breaker.failed(atMs);
+  expect([breaker.isOpen(19_999), breaker.isOpen(20_000)]).toEqual([false, true]);
+});
+
 const topology = {
   regions: ["west", "east"],
   nodes: [
