@@ -1,4 +1,6 @@
 /** What a change of a zone must keep, or else refuse. */
+// A restore loads this package on demand, which takes real time while virtual time runs out.
+import "@meridian/backup";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
