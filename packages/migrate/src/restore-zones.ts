@@ -9,6 +9,7 @@ import {
 } from "@meridian/tree";
 
 import { entriesOf } from "@meridian/zones";
+import { inReadableLayouts } from "./restore-layouts.ts";
 import { restoreTable, type Unrestored } from "./restore-table.ts";
 
 type Refused = RestoreResult["refused"][number];
@@ -32,8 +33,8 @@ const nothing: RestoreResult & Unrestored = {
 
 /**
  * Prepares a running platform for the nodes of a backup: restores the zone table if it is among
- * them, and withholds nodes whose residency rule would be lost. `table` is the backup's zone table,
- * if it has one.
+ * them, and withholds nodes whose residency rule would be lost, or whose value would be hidden.
+ * `table` is the backup's zone table, if it has one.
  */
 export async function restoreZones(
   meridian: Meridian,
@@ -54,7 +55,7 @@ export async function restoreZones(
   const now = tableOf(present);
   const clusters = [globalCluster, ...meridian.groups.names, ...meridian.regions.names];
   const withheld = new Map<string, Refused>();
-  const nodes = others.filter(({ path, data }) => {
+  const placed = others.filter(({ path, data }) => {
     const { zone } = now.ownership(path);
     const isUnserved = zone.consistency === "eventual" && meridian.regions.names.length === 0;
     if (isUnserved && path === zone.prefix && data === "") return false;
@@ -66,11 +67,17 @@ export async function restoreZones(
     if (!withheld.has(key)) withheld.set(key, { path, reason: `skipped with its zone: ${reason}` });
     return false;
   });
+  const { nodes, refused, unrestored } = inReadableLayouts(
+    placed,
+    [then, now],
+    meridian.regions.names,
+  );
   return {
     ...result,
     nodes,
     roots: await blankRoots(meridian, nodes),
-    refused: [...result.refused, ...withheld.values()],
+    refused: [...result.refused, ...withheld.values(), ...refused],
+    unrestored: [...result.unrestored, ...unrestored],
   };
 }
 

@@ -46,7 +46,7 @@ export {
   permits,
 } from "./nodes/access-list.ts";
 export { hasIpv6Address } from "./access/ip-networks.ts";
-export { nullData, parseJson } from "@meridian/merge";
+export { nullData, parseCounter, parseJson } from "@meridian/merge";
 export { type Change, type Position, skipsWrites, type Stamp, type Transaction } from "./change.ts";
 export { skippedPaths } from "./remote/skipped-writes.ts";
 export type {

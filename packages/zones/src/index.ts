@@ -42,6 +42,7 @@ export {
   regionTemplate,
   zoneOf,
 } from "./matcher.ts";
+export { isNamedAsPart, misreadings } from "./misreadings.ts";
 export { noSuchRegion } from "./no-such-region.ts";
 export { globalCluster, type Ownership, type ZonePolicy } from "./ownership.ts";
 export {

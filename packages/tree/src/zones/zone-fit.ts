@@ -1,12 +1,19 @@
-import { concurrentValues, keepsSiblings, unfitData, utf8Text } from "@meridian/merge";
+import {
+  concurrentValues,
+  keepsSiblings,
+  typedPolicies,
+  unfitData,
+  utf8Text,
+} from "@meridian/merge";
 import {
   type ChangedRange,
   concernsData,
   expandPrefix,
   globalCluster,
+  isNamedAsPart,
   isWithin,
   layoutOf,
-  nameOf,
+  misreadings,
   numbersOf,
   type Ownership,
   parentOf,
@@ -54,12 +61,6 @@ export interface ZoneFit {
 }
 
 const violationsMax = 10;
-/** The policies whose values the recipes store differently under any other. */
-const misreadings: Readonly<Record<string, string>> = {
-  counter: "the counter would read 0",
-  set: "the set would be empty",
-  map: "the map would be empty",
-};
 
 /** The reason for a node whose owner would change without a move. */
 export const unmoved =
@@ -206,17 +207,13 @@ function misreadingOf({ cluster, zone }: Ownership, node: Znode): string | undef
 
 /**
  * Why a child of a spread counter or set must not stay: the new policy's readers look only at its
- * parent. A region's share has that region's name, and an element its own text as its name.
+ * parent.
  */
 function hiddenPart({ regions }: State, { zone }: Ownership, node: Znode): string | undefined {
-  if (node.dataLength === 0) return undefined;
-  const name = nameOf(node.path);
   const { conflict } = zone;
-  const isPart =
-    conflict === "counter"
-      ? regions.includes(name)
-      : conflict === "set" && name === encodeURIComponent(utf8Text(node.data));
-  if (!isPart) return undefined;
+  if (node.dataLength === 0 || !typedPolicies.has(conflict)) return undefined;
+  const part = { path: node.path, text: utf8Text(node.data) };
+  if (!isNamedAsPart(conflict, part, regions)) return undefined;
   const whole = `the ${conflict} at ${parentOf(node.path)}`;
   return `${whole} would lose it under the policy ${conflict}: delete it, or keep this policy`;
 }
