@@ -109,7 +109,7 @@ export {
 } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
 export { impliedSequence, sequenceGap, sequenceStartLimit } from "./nodes/sequence-numbers.ts";
-export { nextIncarnation } from "./snapshot/next-incarnation.ts";
+export { blankRecord, nextIncarnation } from "./snapshot/next-incarnation.ts";
 export type { TreeLimits } from "./state.ts";
 export type { CreateMode, Stat } from "./nodes/stat.ts";
 export type { HistoryEntry } from "./history/transaction-page.ts";

@@ -111,7 +111,7 @@ function addServer(program: Command): void {
     )
     .option(
       "--without <zone>",
-      "with --restore: zone that may be missing from the backup (repeatable)",
+      "with --restore: zone that may start without its data (repeatable)",
       collect,
     )
     .addHelpText(

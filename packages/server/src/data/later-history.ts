@@ -13,6 +13,7 @@ import {
   storesPath,
   type Tree,
   zonesPath,
+  type ZoneTable,
 } from "@meridian/tree";
 import type { IChange } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
@@ -72,6 +73,44 @@ export async function catchUpOnTables(
   }
 }
 
+/** The newest zone table of the global tier's voters, or undefined if none that has it responds. */
+export async function tableOfTier(
+  config: NodeConfig,
+  tree: Tree,
+  log: Log,
+): Promise<ZoneTable | undefined> {
+  const tls = await certificatesOf(config, log);
+  const channels = new Channels(tls);
+  channels.platformId = () => platformOf(tree);
+  try {
+    const statuses = await statusOfOtherClusters({ ...config, regions: {} }, channels.to);
+    const names = (statuses.get(globalCluster) ?? []).flatMap(({ node, znodes }) =>
+      znodes > 1 ? [node, baseName(node)] : [],
+    );
+    const voters = config.global.filter(({ node }) => names.includes(node));
+    const newest = await newestTable(config, channels, voters);
+    const table = newest && parseZones(Buffer.from(newest.data).toString());
+    return typeof table === "string" ? undefined : table;
+  } finally {
+    channels.close();
+    tls?.close();
+  }
+}
+
+/** Returns the newest zone table among those of the members that respond. */
+async function newestTable(
+  config: NodeConfig,
+  channels: Channels,
+  members: NodeConfig["global"],
+): Promise<IChange | undefined> {
+  const asked = members.map((member) =>
+    readTable(channels.to(addressFor(member, config.region)), zonesPath),
+  );
+  const answers = await Promise.allSettled(asked);
+  const found = answers.flatMap((answer) => ("value" in answer ? (answer.value ?? []) : []));
+  return found.toSorted((a, b) => (b.stat?.mzxid ?? 0) - (a.stat?.mzxid ?? 0))[0];
+}
+
 /** Returns the tables that are newer at another node than in the tree. */
 async function newerTables(
   config: NodeConfig,
@@ -112,12 +151,7 @@ async function newerTables(
 async function handedOver(config: NodeConfig, channels: Channels): Promise<IChange | undefined> {
   const voters = config.global.filter(({ role }) => role === "global-voter");
   if (voters.length === 0 || clusterOf(config) === globalCluster) return undefined;
-  const asked = voters.map((voter) =>
-    readTable(channels.to(addressFor(voter, config.region)), zonesPath),
-  );
-  const answers = await Promise.allSettled(asked);
-  const found = answers.flatMap((answer) => ("value" in answer ? (answer.value ?? []) : []));
-  const [newest] = found.toSorted((a, b) => (b.stat?.mzxid ?? 0) - (a.stat?.mzxid ?? 0));
+  const newest = await newestTable(config, channels, voters);
   if (newest === undefined) {
     const why =
       `this node's data for ${config.region} predates the transfer ` +

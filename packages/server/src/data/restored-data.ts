@@ -35,11 +35,12 @@ import {
 import { Change as ChangeMessage, Loss as LossMessage } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { clusterOf } from "../config/role.ts";
+import { clusterOf, tierOf } from "../config/role.ts";
 import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
-import { catchUpOnTables } from "./later-history.ts";
+import { catchUpOnTables, tableOfTier } from "./later-history.ts";
 import { type MemberPlace, storageOptions } from "./member-data.ts";
+import { UnmergedRanges } from "./unmerged-ranges.ts";
 
 /** The backup and point in time from which an empty node is restored. */
 export interface RestoreSource {
@@ -48,7 +49,7 @@ export interface RestoreSource {
   readonly moment: Moment;
   /** The new incarnation. Defaults to the highest incarnation in the store plus one. */
   readonly incarnation: number | undefined;
-  /** Roots of the zones that may start empty if the backup lacks them. */
+  /** Roots of the zones that may start empty if the backup lacks them, or cannot merge them. */
   readonly without: readonly string[];
   /** Names an intact backup, as a sentence to append to the refusal of a damaged one. */
   readonly alternative?: () => Promise<string>;
@@ -64,6 +65,13 @@ export interface Restoration {
   readonly sequenceGap: number;
   /** The jumps of the doors' revisions, so that keys keep theirs. */
   readonly jumps: Tree["jumps"];
+  readonly emptied: Emptied | undefined;
+}
+
+/** The ranges that start empty although the backup has their data. */
+interface Emptied {
+  readonly ranges: UnmergedRanges;
+  readonly roots: ReadonlySet<string>;
 }
 
 /**
@@ -77,7 +85,8 @@ const waitingBytesMax = 1024 * 1024;
 /**
  * Reads a backup, and chooses numbers higher than those used by any backup or restore in its store,
  * or by any mirror in another region.
- * @throws {OperatorError} if the backup is corrupt, or lacks one of the cluster's zones.
+ * @throws {OperatorError} if the backup is corrupt, lacks one of the cluster's zones, or has data
+ * that an eventual zone would never merge.
  */
 export async function readRestoration(
   config: NodeConfig,
@@ -94,11 +103,11 @@ export async function readRestoration(
       { path, from: mirror?.region },
       "using a system table that is newer than the one in the backup",
     );
-  // Members that adopted different tables must not treat their snapshots as identical.
-  const copy = {
-    ...read,
-    term: read.term + (tables.reduce((sum, { index }) => sum + index, 0) % 2 ** 30),
-  };
+  const emptied = await emptiedRanges(config, read.tree, source, log);
+  // Members that adopted other tables, or emptied other ranges, must not treat their snapshots as
+  // identical.
+  const changes = tables.reduce((sum, { index }) => sum + index, emptied?.roots.size ?? 0);
+  const copy = { ...read, term: read.term + (changes % 2 ** 30) };
   await checkZones(config, { ...copy, before }, source, log);
   const restores = new Restores(await store.list());
   const backups = await listBackups(store);
@@ -124,7 +133,42 @@ export async function readRestoration(
   const index = Math.max(...ends.map((end) => end.index + indexGap * gapsAfter(end.incarnation)));
   const gaps = gapsAfter(copy.incarnation) + restores.writtenSince(manifest);
   const jumps = manifest.jumps?.[cluster] ?? [];
-  return { copy, incarnation, index, sequenceGap: gaps * sequenceGap, jumps };
+  return { copy, incarnation, index, sequenceGap: gaps * sequenceGap, jumps, emptied };
+}
+
+/**
+ * Compares a region's backup with the global tier's zone table, and returns what must start empty.
+ * @throws {OperatorError} INCOMPLETE unless `without` names each of those ranges.
+ */
+async function emptiedRanges(
+  config: NodeConfig,
+  tree: Tree,
+  { manifest, store, without }: RestoreSource,
+  log: Log,
+): Promise<Emptied | undefined> {
+  const cluster = clusterOf(config);
+  if (config.global.length === 0 || tierOf(config.role) !== "regional") return undefined;
+  const tier = await tableOfTier(config, tree, log);
+  if (tier === undefined) {
+    const risk = "if this backup is later than the tier's, an eventual zone may stay diverged";
+    log.warn({ cluster }, `the global tier's zone table cannot be read: ${risk}`);
+    return undefined;
+  }
+  const ranges = new UnmergedRanges(cluster, [tree.holding.zones, tier], tree.regions);
+  const roots = ranges.rootsIn(recordsOfTree(tree));
+  const refused = [...roots].filter((path) => !without.includes(path));
+  const catchUp = `\`meridian backup restore --to ${store.location} --path ZONE\``;
+  if (refused.length > 0) {
+    const what =
+      `${manifest.id} has data that a home wrote in ${refused.join(", ")}, where the global ` +
+      "tier's table has an eventual zone, so the regions would never agree on it";
+    const flags = refused.map((path) => `--without ${path}`).join(" ");
+    const advice = `Add ${flags} to start without that data, and bring it back with ${catchUp}`;
+    throw new OperatorError("INCOMPLETE", `${what}. ${advice}`);
+  }
+  for (const zone of roots)
+    log.warn({ zone }, `leaving out a zone that is eventual now; for its data, run ${catchUp}`);
+  return { ranges, roots };
 }
 
 /** What a restore cannot rule out. `isMirrored` means that a region has outlived the cluster. */
@@ -162,7 +206,7 @@ function doubtsOf(
 export async function restoreData(
   config: NodeConfig,
   { cluster, regions, configuration }: MemberPlace,
-  { copy, ...numbers }: Restoration,
+  { copy, emptied, ...numbers }: Restoration,
   log: Log,
 ): Promise<void> {
   const { incarnation, index } = numbers;
@@ -175,7 +219,8 @@ export async function restoreData(
   const identity = { cluster, node: config.node, incarnation };
   const storage = await openLevelStorage(await storageOptions(config, identity, log));
   try {
-    const records = isWitness ? undefined : nextIncarnation(recordsOf(copy), next);
+    const kept = emptied?.ranges.without(emptied.roots, recordsOf(copy)) ?? recordsOf(copy);
+    const records = isWitness ? undefined : nextIncarnation(kept, next);
     const first = { configuration, index, term: copy.term, wallMs: systemClock.wallMs() };
     await writeFirstSnapshot(storage, first, records);
   } finally {

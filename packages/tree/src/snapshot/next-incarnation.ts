@@ -59,7 +59,7 @@ export function* nextIncarnation(
     const isHeld = holding.has(path) && (holding.isGroup || mayHold(ownership, founding.cluster));
     const isOwn = ownership.cluster === founding.cluster && !isUncovered(ownership);
     if (isHeld) yield isOwn ? skipping(record, sequenceGap) : record;
-    else if (roots.has(path)) yield blank(path);
+    else if (roots.has(path)) yield blankRecord(path);
   }
   return undefined;
 }
@@ -70,7 +70,7 @@ function lasting(record: SnapshotRecord): NodeRecord | undefined {
   const { path, acl, stat } = record.change;
   if (stat.ephemeralOwner === 0) return record;
   if (stat.numChildren === 0) return undefined;
-  const { change } = blank(path);
+  const { change } = blankRecord(path);
   const { czxid, mzxid, pzxid, cversion, numChildren } = stat;
   const vacated = { ...change.stat, czxid, mzxid, pzxid, cversion, numChildren };
   return {
@@ -118,11 +118,11 @@ function* withRoots(
     for (let root = awaited.at(-1); root !== undefined; root = awaited.at(-1)) {
       if (record.kind !== "node" || comparePaths(root, record.change.path) > 0) break;
       awaited.pop();
-      if (root !== record.change.path) yield blank(root);
+      if (root !== record.change.path) yield blankRecord(root);
     }
     yield record;
   }
-  yield* awaited.reverse().map(blank);
+  yield* awaited.reverse().map(blankRecord);
   return undefined;
 }
 
@@ -145,6 +145,7 @@ function quotaRecords(table: Uint8Array): readonly SnapshotRecord[] {
   return quotas.map((quota) => ({ kind: "quota", quota: { ...quota, countedTo: undefined } }));
 }
 
-function blank(path: string): NodeRecord {
+/** The record of a node without data or history. */
+export function blankRecord(path: string): NodeRecord {
   return { kind: "node", change: Znode.blank(path).change("created"), nextSequence: 0 };
 }
