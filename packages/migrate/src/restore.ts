@@ -3,10 +3,10 @@ import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@m
 import { hasCode } from "@meridian/input";
 
 import { forEachInFlight } from "./in-flight.ts";
-import { atPresentHomes } from "./restore-homes.ts";
-import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore-rules.ts";
-import type { Unrestored } from "./restore-table.ts";
-import { restoreZones } from "./restore-zones.ts";
+import { atPresentHomes } from "./restore/homes.ts";
+import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
+import type { Unrestored } from "./restore/table.ts";
+import { restoreZones } from "./restore/zones.ts";
 
 export {
   anotherStore,
@@ -17,8 +17,8 @@ export {
   unknownClients,
   visibleStores,
   wasClosedSince,
-} from "./restore-stores.ts";
-export { refuseWiderResidency } from "./restore-zones.ts";
+} from "./restore/stores.ts";
+export { refuseWiderResidency } from "./restore/zones.ts";
 export { isAuthenticating, refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */

@@ -17,8 +17,8 @@ import {
 
 import { MigrationError } from "./migration-error.ts";
 import type { Omission } from "./omissions.ts";
-import { isSameStore, visibleStores } from "./restore-stores.ts";
-import { tableOf } from "./restore-zones.ts";
+import { isSameStore, visibleStores } from "./restore/stores.ts";
+import { tableOf } from "./restore/zones.ts";
 
 /**
  * Guards the data of an etcd with authentication, whose users no copy can read.

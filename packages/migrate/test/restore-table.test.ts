@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { restoreTable } from "../src/restore-table.ts";
+import { restoreTable } from "../src/restore/table.ts";
 
 test("a missing zone is restored below an entry that leaves out its defaults", async () => {
   const root = { prefix: "/", consistency: "strict" } as const;

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { KnownStore } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { type Zone, type ZoneChange, zonesPath } from "@meridian/zones";
-import { tableOf } from "./restore-zones.ts";
+import { tableOf } from "./zones.ts";
 
 /**
  * The home with which a saved store is created. That is none if it had the global tier by default,

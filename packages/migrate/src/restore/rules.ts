@@ -13,7 +13,7 @@ import {
   revocationsPath,
   storesPath,
 } from "@meridian/tree";
-import { storeRoots, type Unrestored } from "./restore-table.ts";
+import { storeRoots, type Unrestored } from "./table.ts";
 
 /** The nodes with access rules or fencing tokens that a restore leaves alone. */
 interface KeptRules {

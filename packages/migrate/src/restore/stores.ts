@@ -9,9 +9,9 @@ import type {
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
 import { isPrivate, isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
-import type { Unrestored } from "./restore-table.ts";
-import { homeToName, restoreStoreZone } from "./restore-store-zone.ts";
-import { refuseWiderResidency } from "./restore-zones.ts";
+import type { Unrestored } from "./table.ts";
+import { homeToName, restoreStoreZone } from "./store-zone.ts";
+import { refuseWiderResidency } from "./zones.ts";
 
 /** What `backup restore` did to one store. */
 export interface RestoredStore {

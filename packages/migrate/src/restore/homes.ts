@@ -2,8 +2,8 @@ import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import { type HomeRecord, type Meridian, MeridianError } from "@meridian/client";
 import { type EntityCopy, entityCopyAt, isHomeEntry } from "@meridian/client/rules";
 import { nameOf, parentOf } from "@meridian/zones";
-import { forEachInFlight } from "./in-flight.ts";
-import type { Unrestored } from "./restore-table.ts";
+import { forEachInFlight } from "../in-flight.ts";
+import type { Unrestored } from "./table.ts";
 
 /** The nodes of a backup, with each entity's data at its present home. */
 interface Rehomed extends Unrestored {

@@ -9,8 +9,8 @@ import {
 } from "@meridian/tree";
 
 import { entriesOf } from "@meridian/zones";
-import { inReadableLayouts } from "./restore-layouts.ts";
-import { restoreTable, type Unrestored } from "./restore-table.ts";
+import { inReadableLayouts } from "./layouts.ts";
+import { restoreTable, type Unrestored } from "./table.ts";
 
 type Refused = RestoreResult["refused"][number];
 

@@ -10,7 +10,7 @@ import {
   parentOf,
   type ZoneTable,
 } from "@meridian/zones";
-import type { Unrestored } from "./restore-table.ts";
+import type { Unrestored } from "./table.ts";
 
 /** The nodes of a backup, without the values that their present zones would hide. */
 interface Readable extends Unrestored {
