@@ -1,6 +1,10 @@
 /** Values that a restore cannot tell from plain znodes, in a zone that has changed its layout. */
 import { expect, test } from "vitest";
-import { changedSinceBackup, lww, strict } from "../simulator/zones/changed-since-backup.ts";
+import {
+  changedSinceBackup,
+  lww,
+  strict,
+} from "../simulator/zones/restoring/changed-since-backup.ts";
 import { expectKnownIssue } from "./known-issue.ts";
 
 test("a restore brings a map's fields back, or refuses them", async () => {

@@ -68,7 +68,7 @@ function policyFrom(
     ...(conflict !== "lww" && { conflict }),
     ...(priority && { priority }),
     // Local reads need mirrors, and a zone that names its group has none by default.
-    ...(strictReads && { strictReads, ...(home === globalCluster && { replicate }) }),
+    ...(strictReads && { strictReads, ...(home && { replicate }) }),
     ...(degraded === "provisional" && { degraded }),
     ...(replicate !== "all" && { replicate }),
   };

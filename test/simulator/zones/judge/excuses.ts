@@ -21,8 +21,6 @@ const outages = new Set([
 const refusals = new Set(["BAD_ARGUMENTS", "NO_NODE", "RESIDENCY_DENIED", "UNSUPPORTED"]);
 /** The errors that another change of the same paths explains. */
 const collisions = new Set(["BAD_VERSION", "CHANGE_EARLY", "OVERLOADED"]);
-/** A sealed move that another change has rolled back. Every rollback has an outage's code. */
-const overruled = /accepts writes again: (the move was cancelled|.* excludes the home)/;
 
 /** A client's error needs a fault or a stated limit of its own zone. A change is no excuse. */
 export function* judgeErrors(plot: Circumstances, history: History): Iterable<Finding> {
@@ -130,9 +128,14 @@ function mayFail(change: Change, round: Round): boolean {
   // The lost home is the round's only fault, so another region has a copy and must take over.
   const isCopied = policyOf(zoneAt(before, prefix)).residency === "all";
   if (way === "takeover" && isCopied && !hasRival) return false;
-  if (way === "move" && hasRival && overruled.test(change.message ?? "")) return true;
-  if (collisions.has(outcome)) return hasRival || way === "write";
+  if (collisions.has(outcome) || isOverruled(change)) return hasRival || way === "write";
   return refusals.has(outcome) || (outages.has(outcome) && fault !== undefined);
+}
+
+/** Whether another change has rolled a sealed move back. Every rollback has an outage's code. */
+function isOverruled({ way, message = "" }: Change): boolean {
+  const causes = /accepts writes again: (the move was cancelled|.* excludes the home)/;
+  return way === "move" && causes.test(message);
 }
 
 /** Whether one of two changes narrows a residency, which makes the other's caller reconnect. */

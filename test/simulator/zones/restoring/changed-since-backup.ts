@@ -3,8 +3,8 @@ import type { NodeRecord } from "@meridian/backup";
 import "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { restoreBackup } from "@meridian/migrate/restore";
-import { zonesPath } from "./operator.ts";
-import { staged } from "./staged.ts";
+import { zonesPath } from "../operator.ts";
+import { staged } from "../staged.ts";
 
 /** A zone that spreads counters, sets and maps over children. */
 export const lww = { consistency: "eventual", conflict: "lww" } as const;

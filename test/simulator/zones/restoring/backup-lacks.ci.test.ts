@@ -8,9 +8,9 @@ import {
   subtreeOf,
 } from "@meridian/backup";
 import { expect, test } from "vitest";
-import { memoryStore } from "./backups.ts";
-import { homeIn } from "./policy.ts";
-import { a, b, c, staged } from "./staged.ts";
+import { memoryStore } from "../backups.ts";
+import { homeIn } from "../policy.ts";
+import { a, b, c, staged } from "../staged.ts";
 
 test("a zone that was part of a withheld one for a while brings back no deleted node", async () => {
   const { client, at, done, run } = await staged({ ...homeIn(a), residency: [a] });
