@@ -29,6 +29,9 @@ import { MovedWrites } from "./moved-writes.ts";
 import type { SessionOrder } from "./session-order.ts";
 import { layouts } from "../codec/layout-codec.ts";
 
+/** The refusals of a well-formed write that may have arisen since it was applied. */
+const laterRefusals: ReadonlySet<string> = new Set(["CORRUPT", "RESIDENCY_DENIED", "STALE"]);
+
 /** The dependencies of `SessionWrites`. */
 export interface WritingNode {
   readonly member: ServingNode;
@@ -149,7 +152,7 @@ export class SessionWrites {
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.
     const isNew = sequence >= this.#newFrom;
-    const isRefused = refusal !== undefined && (isNew || refusal.code !== "MOVED");
+    const isRefused = refusal !== undefined && (isNew || !this.#isForLog(refusal, sequence));
     if (isRefused || operation === undefined) {
       this.letOthersPass(request);
       return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
@@ -279,22 +282,25 @@ export class SessionWrites {
     return (
       refusal ??
       this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
-      this.#refuseUnapplied(request, operation)
+      this.#refuseUnfit(request, operation)
     );
   }
 
-  /**
-   * Refuses a write whose layout is outdated while the log cannot carry it, or that needs an
-   * unreadable value. A retry of an applied write must get its result instead.
-   */
-  #refuseUnapplied({ sequence, layout }: IRequest, operation: Operation): Refusal | undefined {
+  /** Whether a retry goes to the log although it is refused now, since it may have a result. */
+  #isForLog({ code }: Refusal, sequence: number): boolean {
+    const { session } = this.#stream;
+    if (!laterRefusals.has(code)) return code === "MOVED";
+    return this.#node.member.tree.hasAnswered({ session, sequence });
+  }
+
+  /** Refuses an outdated layout that the log cannot carry yet, and a need of a damaged value. */
+  #refuseUnfit({ layout }: IRequest, operation: Operation): Refusal | undefined {
     const { tree, lacking, hasSoleValues } = this.#node.member;
     const assumed = lacking?.has("layouts") ? layouts[layout] : undefined;
-    const refusal =
+    return (
       (assumed && tree.refuseLayout(operation, assumed)) ??
-      (hasSoleValues ? tree.refuseUnreadable(operation) : undefined);
-    const { session } = this.#stream;
-    return refusal && tree.hasAnswered({ session, sequence }) ? undefined : refusal;
+      (hasSoleValues ? tree.refuseUnreadable(operation) : undefined)
+    );
   }
 
   /**
