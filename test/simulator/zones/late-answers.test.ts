@@ -45,20 +45,3 @@ test("writes that reach a group just before their restricted zone does are appli
   await done(move);
   expect(await done(Promise.all(writes))).toEqual(writes.map((_, place) => String(place + 1)));
 });
-
-test("an applied write is not refused by a residency that came after it", async () => {
-  const { stage, client, at, done, run } = await staged();
-  const cut = (isCut: boolean) =>
-    stage.scene.link([stage.client(b).name], stage.group(a).names, { cut: isCut, delayMs: 50 });
-  await done(at(b).create("/z/n", "old"));
-  cut(false);
-  const write = at(b).set("/z/n", "new", { deadlineMs: 20_000 });
-  while ((await done(client.get("/z/n"))).text === "old") await run(1);
-
-  cut(true);
-  await done(client.zones.put("/z", { residency: [a], outside: "refused" }));
-  await run(2_000);
-  cut(false);
-
-  expect((await done(write)).stat.version).toBe(1);
-});

@@ -559,12 +559,8 @@ export class SessionStream
   /** Answers a request with a refusal. */
   refuse(call: MeridianCall, refusal: Refusal): void {
     const { request } = call;
-    if (isWrite(request)) {
-      // A denied write is not retried, so later writes need not wait for it.
-      if (refusal.code === "PERMISSION_DENIED") this.#writes.letOthersPass(request);
-      else this.#writes.noteRefused(request);
-    }
-    this.settle(call, { error: encodeRefusal(refusal) });
+    const response = isWrite(request) && this.#writes.turnAway(request, refusal);
+    this.settle(call, response || { error: encodeRefusal(refusal) });
   }
 
   /** Completes a request, and queues its response. */

@@ -139,8 +139,21 @@ export class SessionWrites {
     this.#gate.clear();
   }
 
+  /** The response to a write that is refused before any of its own checks. */
+  turnAway(request: IRequest, refusal: Refusal): Encodable<IResponse> {
+    // A denied write is not retried, so later writes need not wait for it.
+    const isDenied = refusal.code === "PERMISSION_DENIED";
+    if (isDenied) this.#letOthersPass(request);
+    else this.#noteRefused(request);
+    if (!isDenied || !this.#isAnswered(request.sequence)) return { error: encodeRefusal(refusal) };
+    const message = `the write may be applied, but its result is withheld: ${refusal.message}`;
+    // The index indicates to the client that the outcome is final.
+    const index = this.#node.member.tree.appliedIndex;
+    return { index, error: encodeRefusal({ code: "UNKNOWN", message }) };
+  }
+
   /** Records a temporarily refused write, so that no later one overtakes it. */
-  noteRefused({ sequence }: IRequest): void {
+  #noteRefused({ sequence }: IRequest): void {
     if (sequence > 0) this.#refusedFrom = Math.min(this.#refusedFrom, sequence);
   }
 
@@ -154,7 +167,7 @@ export class SessionWrites {
     const isNew = sequence >= this.#newFrom;
     const isRefused = refusal !== undefined && (isNew || !this.#isForLog(refusal, sequence));
     if (isRefused || operation === undefined) {
-      this.letOthersPass(request);
+      this.#letOthersPass(request);
       return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
     }
     if (isNew) this.#newFrom = sequence + 1;
@@ -191,7 +204,7 @@ export class SessionWrites {
     let refusal = writes.audit?.backlog.isFull ? writes.audit.refuseWrite(operation) : undefined;
     if (request.sequence > this.#acknowledged + 1)
       refusal ??= writes.refuseRemembering(this.#stream.client.store ?? "", "sessions");
-    if (refusal !== undefined) this.noteRefused(request);
+    if (refusal !== undefined) this.#noteRefused(request);
     return refusal;
   }
 
@@ -239,8 +252,8 @@ export class SessionWrites {
    * must wait for space instead.
    */
   #refuseGrowth(call: MeridianCall, full: Refusal, isNew: boolean): void {
-    if (isNew) this.letOthersPass(call.request);
-    else this.noteRefused(call.request);
+    if (isNew) this.#letOthersPass(call.request);
+    else this.#noteRefused(call.request);
     const refusal = isNew ? full : ({ ...full, code: "OVERLOADED", retryAfterMs: 1_000 } as const);
     this.#settle(call, { error: encodeRefusal(refusal) });
   }
@@ -254,11 +267,11 @@ export class SessionWrites {
         if (!this.#submit(call, passed, ordinal, onEnd)) onEnd?.();
       },
       postpone: () => {
-        this.noteRefused(call.request);
+        this.#noteRefused(call.request);
         this.#end(call, ordinal, this.#node.writes.responseOf({ kind: "unavailable" }, 0));
       },
       refuse: (refused) => {
-        this.letOthersPass(call.request);
+        this.#letOthersPass(call.request);
         this.#end(call, ordinal, encodeResult(refused));
       },
     });
@@ -288,9 +301,11 @@ export class SessionWrites {
 
   /** Whether a retry goes to the log although it is refused now, since it may have a result. */
   #isForLog({ code }: Refusal, sequence: number): boolean {
-    const { session } = this.#stream;
-    if (!laterRefusals.has(code)) return code === "MOVED";
-    return this.#node.member.tree.hasAnswered({ session, sequence });
+    return code === "MOVED" || (laterRefusals.has(code) && this.#isAnswered(sequence));
+  }
+
+  #isAnswered(sequence: number): boolean {
+    return this.#node.member.tree.hasAnswered({ session: this.#stream.session, sequence });
   }
 
   /** Refuses an outdated layout that the log cannot carry yet, and a need of a damaged value. */
@@ -307,7 +322,7 @@ export class SessionWrites {
    * Unblocks later writes once the temporarily refused write has been retried and has an outcome. A
    * refusal also counts as an outcome, since the write's zone may have moved.
    */
-  letOthersPass({ sequence }: IRequest): void {
+  #letOthersPass({ sequence }: IRequest): void {
     if (sequence === this.#refusedFrom) this.#refusedFrom = Infinity;
   }
 
@@ -358,10 +373,10 @@ export class SessionWrites {
     });
     if (isTaken) {
       this.#submitted += 1;
-      this.letOthersPass(request);
+      this.#letOthersPass(request);
       return true;
     }
-    this.noteRefused(request);
+    this.#noteRefused(request);
     this.#end(call, ordinal, { error: encodeRefusal(queueFull(member)) });
     return false;
   }
@@ -380,7 +395,7 @@ export class SessionWrites {
     // The client will retry with the same sequence number; until then, no later write may overtake
     // it.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
-    if (!isDone) this.noteRefused(request);
+    if (!isDone) this.#noteRefused(request);
     else if (outcome.applied.isRepeat) call.isRecall = true;
     const logged = this.#node.writes.responseOf(outcome, request.id);
     const response = missing === undefined ? logged : withoutDenial(logged, missing);
