@@ -33,3 +33,13 @@ test("a folder that cannot be read is ignored, unless it is a backup", async () 
   addUnreadable("2030-01-31T12-00-00-000Z");
   await expect(store.list()).rejects.toThrow("ELOOP");
 });
+
+test("concurrent writes of one file all succeed, and leave one of them whole", async () => {
+  const root = await mkdtemp(join(tmpdir(), "meridian-store-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const store = new DirectoryStore(root);
+  const contents = ["long", "mid", "s"].map((text) => Buffer.from(text.repeat(1_000)));
+  await Promise.all(contents.map((content) => store.write("restores/eu/2.era", content)));
+  expect(contents).toContainEqual(await store.read("restores/eu/2.era"));
+  expect(await store.list()).toEqual(["restores/eu/2.era"]);
+});

@@ -73,7 +73,8 @@ test("a deletion interrupted anywhere leaves no half backup, and can be finished
       await store.write(`${each.id}/manifest.json`, Buffer.from(JSON.stringify(each)));
     }
     for (const { name } of segments) await store.write(`${old.id}/${name}`, Buffer.from(name));
-    await store.write(`${old.id}/000004.jsonl.gz.part`, Buffer.from("interrupted"));
+    for (const name of ["000004.jsonl.gz.part", "manifest.json.0a1b2c3d.part"])
+      await store.write(`${old.id}/${name}`, Buffer.from("interrupted"));
     await deleteBackup(interruptedAfter(store, steps), old).catch(() => undefined);
     expect(await listBackups(store)).toEqual(steps === 0 ? [old, latest] : [latest]);
     const rest = prunable(await storedBackups(store), { keep: 1, nowMs });

@@ -38,6 +38,7 @@ export function isFull(error: unknown): boolean {
 function isPartOf(id: string, name: string): boolean {
   const isBelow = name.startsWith(`${id}/`);
   return (
-    isBelow && /^(?:manifest\.json|\d+\.jsonl\.gz)(?:\.part)?$/.test(name.slice(id.length + 1))
+    isBelow &&
+    /^(?:manifest\.json|\d+\.jsonl\.gz)(?:(?:\.\w{8})?\.part)?$/.test(name.slice(id.length + 1))
   );
 }

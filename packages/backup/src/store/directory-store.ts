@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { type BackupStore, isOwnFolder } from "./store.ts";
@@ -18,18 +19,20 @@ export class DirectoryStore implements BackupStore {
   async write(name: string, content: Buffer): Promise<void> {
     const path = join(this.location, name);
     const made = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    const file = await open(`${path}.part`, "w", 0o600);
+    // Several writers may write one name at once, such as the members of a restored cluster.
+    const partial = `${path}.${randomBytes(4).toString("hex")}.part`;
+    const file = await open(partial, "w", 0o600);
     try {
       await file.writeFile(content);
       await file.sync();
     } catch (error) {
       // On a full disk, the rest of a failed write would take the space that a prune needs.
-      await rm(`${path}.part`, { force: true });
+      await rm(partial, { force: true });
       throw error;
     } finally {
       await file.close();
     }
-    await rename(`${path}.part`, path);
+    await rename(partial, path);
     // Sync at least up to the store's root, because a concurrent write may have created the
     // intermediate directories.
     const isNewStore = made !== undefined && made.length <= this.location.length;
