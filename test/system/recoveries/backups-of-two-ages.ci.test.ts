@@ -1,9 +1,11 @@
-/** A region's backup has a zone with a home, which is eventual in the restored global tier. */
+/** A region's backup and the restored global tier disagree about a zone. */
+import { join } from "node:path";
+
 import { expect, test } from "vitest";
 
 import { SmallRegions } from "../regions/small-regions.ts";
 import { Scratch } from "../support/scratch.ts";
-import { lostAfterBackupsOfTwoAges, settledChildren } from "./backups-of-two-ages.ts";
+import { loseAll, lostAfterBackupsOfTwoAges, settledChildren } from "./backups-of-two-ages.ts";
 
 test("a region refuses data that an eventual zone would never merge, and says how to", async () => {
   await using scratch = new Scratch("two-ages");
@@ -22,4 +24,27 @@ test("a region refuses data that an eventual zone would never merge, and says ho
   expect(await platform.run(...restore)).toMatchObject({ code: 0 });
   const both = ["new", "old"];
   expect(await settledChildren(platform, "new")).toEqual([both, both]);
+});
+
+test("a region refuses a backup from before a restricted zone came to it", async () => {
+  await using scratch = new Scratch("two-ages");
+  await using platform = await SmallRegions.start(scratch, ["a", "b"]);
+  const locationOf = (cluster: string): string => join(scratch.path, "backups", cluster);
+  const create = ["backup", "create", "--to", locationOf("{region}")];
+  const client = await platform.client("a");
+  await client.zones.put("/z", { consistency: "regional", home: "a", residency: ["a"] });
+  await client.create("/z/n", "1");
+  await platform.run(...create, "--only-region", "b");
+  await client.zones.put("/z", { residency: ["a", "b"] });
+  await client.zones.move("/z", "b");
+  await platform.run(...create, "--only-region", "a");
+  await client.close();
+  const { start } = await loseAll(platform, locationOf);
+
+  await start("global");
+  const b = platform.server("b");
+  b.start(["--restore", locationOf("b")]);
+  expect(await b.ended(30_000)).toBe(8);
+  expect(b.output).toMatch(/\/z, which came to b later.*--without \/z/);
+  await start("b", "--without", "/z");
 });

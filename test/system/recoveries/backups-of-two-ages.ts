@@ -31,6 +31,11 @@ export async function lostAfterBackupsOfTwoAges(platform: SmallRegions, scratch:
   await b.create("/z/new", "2");
   await platform.run(...create, "--only-region", "b");
   await Promise.all([a.close(), b.close()]);
+  return await loseAll(platform, locationOf);
+}
+
+/** Makes every cluster lose its data. */
+export async function loseAll(platform: SmallRegions, locationOf: (cluster: string) => string) {
   for (const server of platform.servers.values()) {
     await server.stop("SIGKILL");
     rmSync(server.data, { recursive: true });

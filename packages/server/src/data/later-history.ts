@@ -19,7 +19,7 @@ import type { IChange } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { clusterOf } from "../config/role.ts";
+import { clusterOf, tierOf } from "../config/role.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import { Channels } from "../node/channels.ts";
 import { furthestOf, type MirrorPosition, statusOfOtherClusters } from "../node/other-clusters.ts";
@@ -73,12 +73,16 @@ export async function catchUpOnTables(
   }
 }
 
-/** The newest zone table of the global tier's voters, or undefined if none that has it responds. */
+/**
+ * For a region that is restored, the newest zone table of the global tier's voters. Undefined for
+ * other clusters and, with a warning, if no voter that has a table responds.
+ */
 export async function tableOfTier(
   config: NodeConfig,
   tree: Tree,
   log: Log,
 ): Promise<ZoneTable | undefined> {
+  if (config.global.length === 0 || tierOf(config.role) !== "regional") return undefined;
   const tls = await certificatesOf(config, log);
   const channels = new Channels(tls);
   channels.platformId = () => platformOf(tree);
@@ -90,7 +94,13 @@ export async function tableOfTier(
     const voters = config.global.filter(({ node }) => names.includes(node));
     const newest = await newestTable(config, channels, voters);
     const table = newest && parseZones(Buffer.from(newest.data).toString());
-    return typeof table === "string" ? undefined : table;
+    if (typeof table === "object") return table;
+    const risk = "a zone that has changed between the backups may start empty, or stay diverged";
+    log.warn(
+      { cluster: clusterOf(config) },
+      `the global tier's zone table cannot be read: ${risk}`,
+    );
+    return undefined;
   } finally {
     channels.close();
     tls?.close();

@@ -35,7 +35,7 @@ import {
 import { Change as ChangeMessage, Loss as LossMessage } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { clusterOf, tierOf } from "../config/role.ts";
+import { clusterOf } from "../config/role.ts";
 import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
 import { catchUpOnTables, tableOfTier } from "./later-history.ts";
@@ -103,12 +103,13 @@ export async function readRestoration(
       { path, from: mirror?.region },
       "using a system table that is newer than the one in the backup",
     );
-  const emptied = await emptiedRanges(config, read.tree, source, log);
+  const tier = await tableOfTier(config, read.tree, log);
+  const emptied = tier && emptiedRanges(read.tree, tier, { ...source, cluster }, log);
   // Members that adopted other tables, or emptied other ranges, must not treat their snapshots as
   // identical.
   const changes = tables.reduce((sum, { index }) => sum + index, emptied?.roots.size ?? 0);
   const copy = { ...read, term: read.term + (changes % 2 ** 30) };
-  await checkZones(config, { ...copy, before }, source, log);
+  await checkZones(config, { ...copy, before, tier }, source, log);
   const restores = new Restores(await store.list());
   const backups = await listBackups(store);
   const histories = backups.map(({ incarnations, indexes }) => {
@@ -140,20 +141,12 @@ export async function readRestoration(
  * Compares a region's backup with the global tier's zone table, and returns what must start empty.
  * @throws {OperatorError} INCOMPLETE unless `without` names each of those ranges.
  */
-async function emptiedRanges(
-  config: NodeConfig,
+function emptiedRanges(
   tree: Tree,
-  { manifest, store, without }: RestoreSource,
+  tier: ZoneTable,
+  { cluster, manifest, store, without }: RestoreSource & { readonly cluster: string },
   log: Log,
-): Promise<Emptied | undefined> {
-  const cluster = clusterOf(config);
-  if (config.global.length === 0 || tierOf(config.role) !== "regional") return undefined;
-  const tier = await tableOfTier(config, tree, log);
-  if (tier === undefined) {
-    const risk = "if this backup is later than the tier's, an eventual zone may stay diverged";
-    log.warn({ cluster }, `the global tier's zone table cannot be read: ${risk}`);
-    return undefined;
-  }
+): Emptied {
   const ranges = new UnmergedRanges(cluster, [tree.holding.zones, tier], tree.regions);
   const roots = ranges.rootsIn(recordsOfTree(tree));
   const refused = [...roots].filter((path) => !without.includes(path));
@@ -244,7 +237,7 @@ export function foundingOf(
  */
 function withMoved(lacks: readonly Lack[], before: ZoneTable, now: ZoneTable): readonly Lack[] {
   const prefixOf = (path: string): string => before.ownership(path).zone.prefix;
-  const moved = now.zones.filter((zone) => now.usesGroups && zone.moved !== undefined);
+  const moved = now.zones.filter((zone) => zone.moved !== undefined);
   const parts = moved.flatMap(({ prefix: path, home }) => {
     const whole = lacks.find(
       (it) => isWithin(path, it.path) && prefixOf(it.path) === prefixOf(path),
@@ -259,13 +252,14 @@ function withMoved(lacks: readonly Lack[], before: ZoneTable, now: ZoneTable): r
 /** Rejects a backup that lacks a zone owned by this cluster, because the zone would start empty. */
 async function checkZones(
   config: NodeConfig,
-  { tree, atMs, before }: Copy & { readonly before: ZoneTable },
+  { tree, atMs, before, tier }: Copy & { before: ZoneTable; tier: ZoneTable | undefined },
   { store, manifest, without }: RestoreSource,
   log: Log,
 ): Promise<void> {
   const cluster = clusterOf(config);
-  const all = withMoved(lacksAt(await lacksOf(store, manifest), atMs), before, tree.holding.zones);
-  const own = all.filter(({ path }) => {
+  const lacking = lacksAt(await lacksOf(store, manifest), atMs);
+  const own = withMoved(lacking, before, tier ?? tree.holding.zones).filter(({ path }) => {
+    if (tier?.ownership(path).cluster === cluster) return true;
     // The zone may have moved since the backup began.
     const { cluster: home = "", residency = [] } = tree.ownership(path);
     return isFurtherGroup(config) ? home === cluster : isHomeOf(cluster, { path, home, residency });
