@@ -14,8 +14,9 @@ async function withTemplate(prefix: string) {
   return scene;
 }
 
-test("a znode that was created with `parents` has a parent", async () => {
-  const { client, done, run } = await withTemplate("/z/{region}/logs");
+test("a znode that was created with `parents` below an unmirrored zone has a parent", async () => {
+  const { client, done, run } = await staged({ ...strict, home: "global", replicate: "none" });
+  await done(client.zones.put("/z/{region}/logs", homeIn(b)));
   await done(client.create("/z/blue/logs", "1", { parents: true }));
   await run(3_000);
   expect((await done(client.get("/z/blue/logs", strict))).text).toBe("1");

@@ -57,7 +57,7 @@ export type {
   ProvisionalOperation,
   RequestId,
 } from "./command.ts";
-export type { Refused } from "./failure.ts";
+export { failed, type Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
 export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";

@@ -1,6 +1,7 @@
 import { type Command, type Refused, zonesPath } from "@meridian/tree";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { missingParentOf, type ParentKeeper, refuseOrphan } from "./foreign-parents.ts";
 import { zonesIn } from "./table-write.ts";
 
 /**
@@ -27,20 +28,26 @@ export interface GatedWrite {
   readonly refuse: (refused: Refused) => void;
 }
 
+/** Why a write was not proposed; undefined if it was. */
+type Verdict = Refused | "unavailable" | undefined;
+
 /** The part of a node that a gate needs. */
-type GateKeeper = Pick<ServingNode, "tree" | "barrier" | "tableWriter">;
+type GateKeeper = ParentKeeper & Pick<ServingNode, "barrier" | "tableWriter">;
 
 /**
- * Rejects writes before they enter the log, if they exceed a quota or contain a zone table that
- * conflicts with the platform. All waiting writes share one read index, and none costs a log entry.
- * The read index is necessary because this node may not yet have seen that space was freed. Later
- * writes queue behind a waiting write, so none overtakes another.
+ * Rejects writes before they enter the log, if they exceed a quota, lack a parent in another
+ * cluster, or contain a zone table that conflicts with the platform. All waiting writes share one
+ * read index, and none costs a log entry. The read index is necessary because this node may not yet
+ * have seen that space was freed. Later writes queue behind a waiting write, so none overtakes
+ * another.
  */
 export class WriteGate {
   readonly #member: GateKeeper;
   readonly #clock: Clock;
   #waiting: GatedWrite[] = [];
   #isAsking = false;
+  /** When the writes that are being decided had all arrived. */
+  #askedAtMs = 0;
 
   constructor(member: GateKeeper, clock: Clock) {
     this.#member = member;
@@ -52,12 +59,13 @@ export class WriteGate {
     if (this.#isAsking || this.#member.tree.isTight(operation)) return true;
     // Most writes set a single znode, so handle that case inline.
     if (operation.kind === "set") return operation.path === zonesPath;
+    if (missingParentOf(this.#member, operation) !== undefined) return true;
     return operation.kind === "multi" && zonesIn(operation) !== undefined;
   }
 
   /** Admits or rejects a write, immediately or later, in the order in which writes were offered. */
   offer(write: GatedWrite): void {
-    const isPlain = zonesIn(write.command.operation) === undefined;
+    const isPlain = zonesIn(write.command.operation) === undefined && !this.#lacksParent(write);
     if (!this.#isAsking && isPlain && !this.#isInDoubt(write)) return write.pass(write.command);
     this.#waiting.push(write);
     if (!this.#isAsking) this.#ask();
@@ -70,30 +78,24 @@ export class WriteGate {
 
   #ask(): void {
     this.#isAsking = true;
+    this.#askedAtMs = this.#clock.nowMs();
     const asked = this.#waiting;
     this.#waiting = [];
     const hasTable = asked.some(({ command }) => zonesIn(command.operation) !== undefined);
-    this.#member.barrier(
-      this.#clock.nowMs() + (hasTable ? tableProofMaxMs : proofMaxMs),
-      (passed) => {
-        this.#decideAll(asked, passed);
-      },
-    );
+    this.#member.barrier(this.#askedAtMs + (hasTable ? tableProofMaxMs : proofMaxMs), (passed) => {
+      this.#decideAll(asked, passed);
+    });
   }
 
-  /** Admits or rejects the writes in order. A zone table write blocks the writes behind it. */
+  /** Admits or rejects the writes in order. One that takes time blocks the writes behind it. */
   #decideAll(asked: readonly GatedWrite[], passed: boolean): void {
     for (const [place, write] of asked.entries()) {
-      const table = zonesIn(write.command.operation);
-      const { tableWriter } = this.#member;
-      if (table === undefined || tableWriter === undefined) {
+      const deciding = this.#writeTable(write, passed) ?? this.#awaitParent(write, passed);
+      if (deciding === undefined) {
         this.#decide(write, passed);
         continue;
       }
-      const { command, isOwn = false } = write;
-      const propose = (next: Command) => new Promise<void>((done) => write.pass(next, done));
-      const writing = passed ? tableWriter.write({ command, table, isOwn, propose }) : undefined;
-      void Promise.resolve(writing ?? ("unavailable" as const)).then((refused) => {
+      void deciding.then((refused) => {
         if (refused === "unavailable") write.postpone();
         else if (refused !== undefined) write.refuse(refused);
         this.#decideAll(asked.slice(place + 1), passed);
@@ -102,6 +104,35 @@ export class WriteGate {
     }
     this.#isAsking = false;
     if (this.#waiting.length > 0) this.#ask();
+  }
+
+  /** Judges and proposes a zone table; undefined for any other write. */
+  #writeTable(write: GatedWrite, passed: boolean): Promise<Verdict> | undefined {
+    const { command, isOwn = false } = write;
+    const table = zonesIn(command.operation);
+    const { tableWriter } = this.#member;
+    if (table === undefined || tableWriter === undefined) return undefined;
+    if (!passed) return Promise.resolve("unavailable");
+    const propose = (next: Command) => new Promise<void>((done) => write.pass(next, done));
+    return tableWriter.write({ command, table, isOwn, propose });
+  }
+
+  /** Decides a write once its foreign parent's fate is known; undefined if it lacks none. */
+  #awaitParent(write: GatedWrite, passed: boolean): Promise<Verdict> | undefined {
+    if (!this.#lacksParent(write)) return undefined;
+    if (!passed) return Promise.resolve("unavailable");
+    const { operation } = write.command;
+    return refuseOrphan(this.#member, operation, this.#askedAtMs, this.#clock).then((refused) => {
+      if (refused === undefined) this.#decide(write, passed);
+      return refused;
+    });
+  }
+
+  /** A retry of an applied write needs no parent, and must get its result. */
+  #lacksParent({ command }: GatedWrite): boolean {
+    const member = this.#member;
+    const isMissing = missingParentOf(member, command.operation) !== undefined;
+    return isMissing && !member.tree.hasAnswered(command);
   }
 
   #isInDoubt({ command, mayRefuse }: GatedWrite): boolean {
