@@ -336,3 +336,30 @@ test("a watch misses no write that a later residency has withheld from its regio
   const all = ["created /z/n", "created /z/later"];
   expect(events).toEqual([all, all]);
 });
+
+test.each([
+  ["at once", false],
+  ["just after its split", true],
+])("a watch outlasts a part of its moved zone that is restricted %s", async (_, isSplit) => {
+  const { stage, client, done, run, at } = await staged({ consistency: "strict" });
+  await done(client.create("/z/part/n", "", { parents: true }));
+  const events = eventsOf(at(b).watch("/z", { recursive: true, consistency: "regional" }));
+  await run(1_000);
+  await done(client.zones.move("/z", a));
+  // The regions restart from snapshots that are later than the watcher's position in the tier.
+  for (let count = 0; count < 100; count += 1) await done(client.set("/global", ""));
+  for (const region of [a, b]) {
+    await run(2_000);
+    await stage.toggle(region, 0);
+    await stage.mend();
+    await run(5_000);
+    await done(client.set("/z", ""));
+  }
+  await run(3_000);
+  if (isSplit) await done(client.zones.put("/z/part", {}));
+  await done(client.zones.put("/z/part", { residency: [a] }));
+  await run(3_000);
+  await done(client.create("/z/n"));
+  await run(3_000);
+  expect(events.at(-1)).toBe("created /z/n");
+});

@@ -31,7 +31,7 @@ import { regionOf } from "../residency.ts";
 import { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { ProgressRounds, type ProgressStream } from "../watches/progress-rounds.ts";
 import { isKnownKind } from "../watches/watch-events.ts";
-import { progressAtHandovers, progressOf } from "../watches/watch-origins.ts";
+import { progressAtTable, progressOf } from "../watches/watch-origins.ts";
 import { WatchRegistry } from "../watches/watch-registry.ts";
 import { type LoneWatch, type RouteWatch, StandaloneWatch } from "../watches/standalone-watch.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
@@ -153,7 +153,8 @@ export class SessionService implements StreamHost {
    */
   onApplied(applied: Applied): void {
     const { tree } = this.member;
-    const hasZones = tree.zonesInForce !== this.#residency;
+    const before = this.#residency;
+    const hasZones = tree.zonesInForce !== before;
     const hasRules = tree.rules !== this.#rules || tree.stores.guard !== this.#guard;
     if (hasZones) this.settlement.review(false);
     if (this.settlement.isInUse) this.settlement.onApplied(applied);
@@ -166,7 +167,7 @@ export class SessionService implements StreamHost {
     this.#tellCopied();
     if (hasZones) {
       this.member.onZones?.();
-      this.#tellSealed();
+      this.#tellSealed(before);
     }
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
@@ -408,15 +409,15 @@ export class SessionService implements StreamHost {
     }
   }
 
-  #tellSealed(): void {
+  #tellSealed(before: readonly Zone[]): void {
     for (const stream of this.#streams) {
       const unsettled = this.#opening.refuseUnsettled(
         this.member.tree.session(stream.session)?.store,
       );
       if (unsettled !== undefined) stream.farewell(unsettled);
     }
-    const progress = progressAtHandovers(this.member);
-    if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
+    const progress = this.watches.size > 0 && progressAtTable(this.member, before);
+    if (progress) for (const stream of this.#allStreams()) stream.progress(progress);
   }
 
   /** No watch can resume from before a copy, so those that have outlasted one get new positions. */

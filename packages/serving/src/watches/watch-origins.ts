@@ -96,22 +96,36 @@ function isBefore(
 export type Progress = (subject: WatchSubject) => WatchReport | undefined;
 
 /**
- * The progress for the watches of ranges that are about to change hands, if there are such ranges.
- * The next holder's history may have only just begun, so they need late positions to resume there.
- * A cursor stays behind while its origin has no changes, so these are as far as the mirror reaches.
+ * The progress that is due after a new zone table, for the watches that may soon have to resume.
+ *
+ * - If a watch's range is about to change hands, the next holder's history may have only just
+ *   begun. A cursor stays behind while its origin has no changes, so these positions are as far as
+ *   the mirror reaches.
+ * - A watch above a new zone may have had only one zone until now. It then needs the positions of
+ *   clusters of which it has none, or only one from before a move.
  */
-export function progressAtHandovers(member: ServingNode): Progress | undefined {
+export function progressAtTable(
+  member: ServingNode,
+  before: readonly Zone[],
+): Progress | undefined {
   const { tree } = member;
   const { zones, placements } = tree.holding.zones;
   const sealed = zones.filter((zone) => zone.moving ?? zone.nextResidency);
   const ranges = [...sealed, ...placements.closed];
-  if (ranges.length === 0) return undefined;
+  const known = new Set(before.map(({ prefix }) => prefix));
+  const added = tree.zonesInForce.filter(({ prefix }) => !known.has(prefix));
+  if (ranges.length + added.length === 0) return undefined;
   const reached = [...tree.cursors().values()].map((at) => ({
     ...at,
     index: at.index && member.reach(at),
   }));
-  const progress = progressOf(tree, positionOf(member), reached);
-  return (it) => (ranges.some(({ prefix }) => overlap(prefix, it.path)) ? progress(it) : undefined);
+  const ofSealed = progressOf(tree, positionOf(member), reached);
+  const ofWide = progressOf(tree, positionOf(member));
+  return (watch) => {
+    const isMet = ({ prefix }: Pick<Zone, "prefix">): boolean => overlap(prefix, watch.path);
+    if (ranges.some(isMet)) return ofSealed(watch);
+    return added.some(isMet) && spansZones(watch, tree) ? ofWide(watch) : undefined;
+  };
 }
 
 /**
