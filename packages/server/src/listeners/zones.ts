@@ -1,6 +1,7 @@
 import type { Caller, Services, ZoneHandlers } from "@meridian/transport";
 import {
   type Encodable,
+  hasCode,
   type IMoveZoneRequest,
   type IZone,
   type IZoneMove,
@@ -68,7 +69,8 @@ async function move(
   try {
     return { ...(await zones.move(prefix, to, { onStep, signal: left.signal })), step };
   } catch (error) {
-    if (error !== left.signal.reason) throw error;
+    // A caller that leaves gets UNKNOWN, while the servers go on.
+    if (!left.signal.aborted || !hasCode(error, "UNKNOWN")) throw error;
     return { prefix, to, step };
   }
 }
