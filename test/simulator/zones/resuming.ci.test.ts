@@ -363,3 +363,24 @@ test.each([
   await run(3_000);
   expect(events.at(-1)).toBe("created /z/n");
 });
+
+test("a watch that has got the copy of a zone below it resumes just afterwards", async () => {
+  const only = (region: string) => ({ consistency: "eventual", residency: [region] }) as const;
+  const { client, done, run, at } = await staged(only(c));
+  await done(client.zones.put("/z/part", only(a)));
+  await done(client.zones.put("/other", homeIn(a)));
+  await done(client.create("/other/n"));
+  await done(client.create("/z/part/n"));
+  await run(1_000);
+  const events = eventsOf(at(c).watch("/z", { recursive: true }));
+  await run(1_000);
+  await done(client.zones.put("/z/part", { residency: "all" }));
+  await run(200);
+  expect(events.at(-1)).toBe("created /z/part/n");
+  // The eviction of another zone ends the streams of the watcher's region.
+  await done(client.zones.put("/other", { residency: [a] }));
+  await run(1_000);
+  await done(at(c).create("/z/n"));
+  await run(3_000);
+  expect(events.at(-1)).toBe("created /z/n");
+});

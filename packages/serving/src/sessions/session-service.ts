@@ -83,6 +83,8 @@ export class SessionService implements StreamHost {
   /** Streams whose responses are held until the leader is reachable again. */
   readonly #awaitingLeader = new Set<SessionStream>();
   #copyCount = 0;
+  /** The number of ranges that the tree lacked after the last entry. */
+  #lackCount = 0;
   readonly #progress: ProgressRounds = new ProgressRounds(() => this.#allStreams());
   readonly #cancelSweeps: () => void;
   /** The access rules and zones under which the open watches were last checked. */
@@ -423,10 +425,12 @@ export class SessionService implements StreamHost {
   /** No watch can resume from before a copy, so those that have outlasted one get new positions. */
   #tellCopied(): void {
     const { tree } = this.member;
-    if (tree.copyCount === this.#copyCount) return;
+    const hasCluster = tree.copyCount !== this.#copyCount;
+    const hasRange = tree.ranges.lacks.all.length < this.#lackCount;
     this.#copyCount = tree.copyCount;
-    if (this.watches.size === 0) return;
-    this.watches.onCopied(tree);
+    this.#lackCount = tree.ranges.lacks.all.length;
+    if (!(hasCluster || hasRange) || this.watches.size === 0) return;
+    if (hasCluster) this.watches.onCopied(tree);
     const progress = progressOf(tree, positionOf(this.member));
     for (const stream of this.#allStreams()) stream.progress(progress);
   }

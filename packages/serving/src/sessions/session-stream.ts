@@ -379,8 +379,10 @@ export class SessionStream
 
   /** Sends the node's progress to the watches, so that they can resume without a gap. */
   progress(progress: Progress): void {
-    // Progress reports would only accumulate for a client that is not reading.
-    if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(progress);
+    if (this.#watches.size === 0) return;
+    // Progress reports would only accumulate behind reports that cannot be sent.
+    const isStalled = this.#packer.reports > 0 && (this.#isBlocked || !this.#mayAnswer);
+    if (!isStalled) this.#watches.progress(progress);
   }
 
   /** Whether the client can follow a zone to a group. */
