@@ -90,13 +90,13 @@ test.concurrent.for(pages.filter(({ programs }) => programs.length > 0))(
 
 /**
  * A recent write takes an unbounded time to reach another region's edge, and nodes may respond
- * slowly while all pages run at once. These commands are therefore retried a limited number of
- * times.
+ * slowly on a busy machine. These commands are therefore retried a limited number of times.
  */
 const asksAgain = /--consistency eventual|^meridian (?:status|debug|log-level)/;
 const asksMax = 20;
 
-test.concurrent.for(pages.filter(({ lines }) => lines.length > 0))(
+// One page at a time: several commands that start at once starve the 38 nodes on two cores.
+test.for(pages.filter(({ lines }) => lines.length > 0))(
   "the lines of $path print what they say",
   async ({ lines }) => {
     using shell = new Shell(scratch.path, {
