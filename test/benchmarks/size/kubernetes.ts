@@ -190,7 +190,12 @@ export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Si
       sheet.expect("pods", (await store.at(at).call("KV/Range", request))["count"], size.count);
     }
   };
-  await sheet.comebacks(at, () => Promise.all(all.map((it) => it.at(at).ping())), check);
+  const serves = async (): Promise<unknown> => {
+    // After a snapshot, etcd refuses to announce a new member until that has applied an entry.
+    await small.at(0).call("KV/Put", putOf("/probe", 1), 1_000);
+    return await Promise.all(all.map((it) => it.at(at).ping()));
+  };
+  await sheet.comebacks(at, serves, check);
   await rebuildUnderLoad(cluster, sheet, small, busy);
   if (cluster.command !== undefined && size.stores > 1) await operate(cluster, sheet, all);
 }
