@@ -48,12 +48,18 @@ if (chosen === undefined || systems.length === 0) {
 }
 
 const sheets: Sheet[] = [];
+let hasFailed = false;
 for (const [name, start] of systems) {
   console.error(name);
   await using cluster = await start();
   const sheet = new Sheet(cluster);
   sheets.push(sheet);
-  await chosen.measure(cluster, sheet).catch((error: unknown) => sheet.faults.push(String(error)));
+  await chosen.measure(cluster, sheet).catch((error: unknown) => {
+    sheet.faults.push(String(error));
+    hasFailed = true;
+  });
+  // A peer's failed calls are one of its figures.
+  if (name === "meridian" && sheet.faults.length > 0) hasFailed = true;
   sheet.note("failed calls and wrong answers", sheet.faults.length);
   for (const fault of sheet.faults.slice(-5)) console.error(`  ${fault}`);
 }
@@ -61,4 +67,4 @@ const titles = new Set(sheets.flatMap(({ rows }) => [...rows.keys()]));
 const head = ["", ...systems.map(([name]) => systemTitles[name] ?? name)];
 const lines = [...titles].map((it) => [it, ...sheets.map(({ rows }) => rows.get(it) ?? "")]);
 console.log(tableOf([head, ...lines]));
-process.exit(sheets.some(({ faults }) => faults.length > 0) ? 1 : 0);
+process.exit(hasFailed ? 1 : 0);
