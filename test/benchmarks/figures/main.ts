@@ -48,7 +48,7 @@ function size(name: string): void {
 /** The pause after a region's loss has one figure, which is that of `--failover`. */
 function withoutLoss(all: readonly { readonly name: string }[]): readonly string[] {
   const names = all.map(({ name }) => name);
-  return ["--only", names.filter((it) => it !== "crash-primary" && it !== "region-loss").join()];
+  return ["--only", names.filter((it) => !/^(?:crash-primary|region-loss)/.test(it)).join()];
 }
 
 if (git("status", "--porcelain", "packages") !== "") {
