@@ -14,6 +14,6 @@ test("the README's figures are those of the benchmarks' tables", () => {
 });
 
 test("a figure that a table lacks is an error", () => {
-  const without = (page: string) => read(benchmarks + page).replace("median pause", "pause");
+  const without = (page: string) => read(benchmarks + page).replaceAll("median pause", "pause");
   expect(() => summaryOf(without)).toThrow("no figure of etcd door");
 });
