@@ -31,27 +31,18 @@ async function startNode(scratch: Scratch, retention: string) {
       environment,
     });
   }
-  await fillWatchHistory(cluster, data);
   const [door, quiet] = [new Gateway(`127.0.0.1:${port}`), new Gateway(`127.0.0.1:${port + 1}`)];
+  await fillWatchHistory(door);
   return { door, quiet, data, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
 }
 
 /**
- * Makes a node like one that has run for long. All writes fill its history for native watches,
- * which no compaction shortens, until that has its bound of 512 MiB and drops its first file.
+ * Makes a store like one that has run for long. The node's history for native watches keeps the
+ * last 512 MiB of values, compacted or not. Only beyond those does a compaction show on the disk.
  */
-async function fillWatchHistory(cluster: Cluster, data: string): Promise<void> {
-  const client = await cluster.client();
-  const value = randomBytes(500_000);
-  await client.create("/filler");
-  let most = 0;
-  for (let count = 0; ; count += 1) {
-    await client.set("/filler", value);
-    const bytes = bytesIn(join(data, "history"));
-    if (bytes < most - 4 * value.length) return;
-    most = Math.max(most, bytes);
-    expect(count, "writes until the history is full").toBeLessThan(4_000);
-  }
+async function fillWatchHistory(door: Gateway): Promise<void> {
+  const value = randomBytes(512 * 1024);
+  for (let count = 0; count < 1_100; count += 1) await door.put("/filler", value);
 }
 
 /** The space that a directory's files take. The node may create or delete them meanwhile. */
