@@ -44,6 +44,8 @@ class Run {
   readonly #model: Model;
   readonly #counter = new Counter();
   readonly #backups: ReadonlyMap<MemoryBackend, Backup[]>;
+  /** Backups from between a write and its import. They are few, so restores prefer them. */
+  readonly #aheadOfNote = new Set<Backup>();
 
   constructor(region: BackedRegion, trace: Trace, backups: Backup[]) {
     this.#region = region;
@@ -94,12 +96,16 @@ class Run {
 
   /** Writes on both sides, and takes backups at any moment. */
   async #work(): Promise<void> {
-    const backUp = (): void => {
-      for (const [system, backups] of this.#backups) backups.push(system.backup);
+    const backUp = (written?: MemoryBackend): void => {
+      for (const [system, backups] of this.#backups) {
+        const { backup } = system;
+        backups.push(backup);
+        if (system === written) this.#aheadOfNote.add(backup);
+      }
     };
     for (let count = 0; count < 5; count += 1) {
       const system = this.#pick([undefined, this.#region.first, this.#region.second]);
-      await (system ? this.#model.writeAt(system, backUp) : this.#model.write());
+      await (system ? this.#model.writeAt(system, () => backUp(system)) : this.#model.write());
       backUp();
     }
   }
@@ -174,7 +180,8 @@ class Run {
   async #restore(system: MemoryBackend): Promise<void> {
     await this.#region.level();
     const backups = this.#backups.get(system) ?? [];
-    const taken = this.#pick(backups);
+    const ahead = backups.filter((it) => this.#aheadOfNote.has(it));
+    const taken = this.#pick(ahead.length > 0 ? this.#pick([backups, ahead]) : backups);
     // A copy of only the application's keys has no note either.
     const backup = this.#pick([taken, { ...taken, note: undefined }]);
     if (backup.note === undefined) this.#counter.count("restore without a note");
