@@ -19,7 +19,7 @@ const rules = ["rules", ...vitest, "--project", "repository"];
 const releasedProtocol = "test/compatibility/fixtures/protocol.binpb";
 const generated = [
   ["generated code", "node", "packages/wire/generate.mjs", "--check"],
-  ["reference", "node", "--import", "tsx", "test/reference/main.ts", "--check"],
+  ["reference", "node", "test/reference/main.ts", "--check"],
 ];
 
 /**

@@ -17,7 +17,7 @@ import {
   unlinkSync,
 } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname, join, relative, sep } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 
 import { build as buildPackages } from "./bin/build.mjs";
 import { replaceFile, replaceFolder } from "./bin/replace.mjs";
@@ -30,12 +30,10 @@ const out = join(here, "dist/bundle");
 const common = {
   bundle: true,
   platform: "node",
-  target: "node20.19",
+  target: "node26",
   conditions: ["@meridian/source"],
   legalComments: "none",
   logLevel: "warning",
-  // See `sourceOf`.
-  supported: { using: true },
 };
 
 /** Defines `require` in an ES module, because CommonJS libraries load Node's modules with it. */
@@ -144,7 +142,7 @@ async function bundleCommand(build) {
     // Keep lines short, because Node prints the whole source line for an uncaught error.
     lineLimit: 200,
     // Without dynamic imports, the file can be compiled as a single script.
-    supported: { ...common.supported, "dynamic-import": false },
+    supported: { "dynamic-import": false },
     write: false,
     metafile: true,
     outfile: join(out, "meridian.cjs"),
@@ -270,17 +268,6 @@ async function bundleBenchPrograms(build) {
 }
 
 /**
- * The text of a module, as `tsc` has compiled it if it declares anything with `using`. esbuild's
- * translation keeps the error of one pass through a loop, and throws it again in each later pass.
- */
-function sourceOf(path) {
-  const text = readFileSync(path, "utf8");
-  if (!/\busing [\w$]+ (?:=|of)/.test(text)) return text;
-  const [folder, , ...rest] = relative(join(root, "packages"), path).split(sep);
-  return readFileSync(join(root, "packages", folder, "dist", ...rest).replace(/ts$/, "js"), "utf8");
-}
-
-/**
  * Returns a plugin that rewrites `import.meta.url`. Modules use it to locate neighboring files, so
  * each bundled module gets the URL of its source, resolved relative to the bundle. `bundleUrl` is
  * an expression that evaluates to the bundle's URL.
@@ -290,7 +277,7 @@ function placesOfSources(bundleUrl) {
     name: "places-of-sources",
     setup({ onLoad }) {
       onLoad({ filter: /[\\/]packages[\\/][a-z]+[\\/]src[\\/].*\.ts$/ }, ({ path }) => {
-        const text = sourceOf(path);
+        const text = readFileSync(path, "utf8");
         const place = relative(out, path).replaceAll("\\", "/");
         const url = `new URL(${JSON.stringify(place)}, ${bundleUrl}).href`;
         const contents = text

@@ -14,7 +14,7 @@ test.for([
   "the SDK's lock",
   "the SDK's election",
 ])("beside 1,000 waiters in %s, an unrelated write takes at most twice as much", async (way) => {
-  const argv = ["--import", "tsx", "--conditions=@meridian/source", program, way, "1000"];
+  const argv = ["--conditions=@meridian/source", program, way, "1000"];
   const { stdout } = await promisify(execFile)(process.execPath, argv, { timeout: 280_000 });
   const { alone, beside } = JSON.parse(stdout) as WaitersCost;
   expect(alone.calls).toBeGreaterThan(0);
@@ -26,7 +26,7 @@ test.for(["the SDK", "plain gRPC"])(
   "through %s, a waiter among 5,000 takes at most a quarter more than one among 500",
   async (way) => {
     const queue = `${import.meta.dirname}/counts/lock-queue.ts`;
-    const argv = ["--import", "tsx", "--conditions=@meridian/source", queue, way, "500", "5000"];
+    const argv = ["--conditions=@meridian/source", queue, way, "500", "5000"];
     const { stdout } = await promisify(execFile)(process.execPath, argv, { timeout: 280_000 });
     const [few, many] = JSON.parse(stdout) as [QueueCost, QueueCost];
     for (const count of ["calls", "steps", "treeCalls"] as const) {

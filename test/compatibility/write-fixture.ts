@@ -1,5 +1,5 @@
 /**
- * Creates the fixture for a release: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where
+ * Creates the fixture for a release: `node write-fixture.ts CHECKOUT ARCHIVE`, where
  * CHECKOUT is a built checkout of the release. Its client writes to its servers. The archive holds
  * their data directories and `contents.json`, which records what readers, a program and command
  * lines observed.

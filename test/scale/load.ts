@@ -16,7 +16,7 @@ export class Load {
   constructor(plan: LoaderPlan) {
     this.sessions = plan.sessions.length;
     this.watches = plan.sessions.reduce((sum, { watches }) => sum + watches.length, 0);
-    const execArgv = ["--import", "tsx", "--max-old-space-size=4096"];
+    const execArgv = ["--max-old-space-size=4096"];
     this.#child = fork(program, [], { execArgv, stdio: ["ignore", "inherit", "inherit", "ipc"] });
     if (this.#child.pid !== undefined) setPriority(this.#child.pid, plan.niceness);
     this.#child.on("message", (tally) => (this.#tally = tally as Tally));

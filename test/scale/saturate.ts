@@ -126,7 +126,7 @@ export class Floods implements Disposable {
     const { sessions, processes, bytes } = options;
     const endpoints = cluster.nodes.map(({ address }) => address);
     this.#children = Array.from({ length: processes }, () => {
-      const execArgv = ["--import", "tsx"];
+      const execArgv: string[] = [];
       const child = fork(program, [], { execArgv, stdio: ["ignore", "inherit", "inherit", "ipc"] });
       child.on("message", (tally) => this.#tallies.set(child, tally as FloodTally));
       const share = Math.ceil(sessions / processes);

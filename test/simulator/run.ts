@@ -15,8 +15,6 @@ const progressPeriodTtyMs = 500;
 export const nodeArguments: readonly string[] = [
   "--import",
   `${import.meta.dirname}/plant-loader.mjs`,
-  "--import",
-  "tsx",
   "--conditions=@meridian/source",
 ];
 

@@ -52,7 +52,7 @@ test("a comparison without peers has figures of Meridian alone, and leaves nothi
   const environment = { MERIDIAN_BENCH_CRASHES: "1" };
   const text = await meridianOk(args, { environment, deadlineMs: comparisonMsMax });
   const report = JSON.parse(text) as Report;
-  expect(report.versions).toMatchObject({ meridian: "0.6.0" });
+  expect(report.versions).toMatchObject({ meridian: "0.7.0" });
   expect(report.versions["etcd"]).toContain("not selected");
   const names = report.rows.map(({ name }) => name);
   const loads = ["lock", "write-1000x1", "latency-p50", "latency-p99"];

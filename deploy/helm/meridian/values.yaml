@@ -1,6 +1,6 @@
 # `meridian fleet render --format helm` writes `image`, `sets` and `fleet`. Ports, paths and mounts
 # are derived from the fleet file.
-image: meridian:0.6.0
+image: meridian:0.7.0
 storage: 20Gi
 # Name of the Secret that contains ca.pem, NODE.pem and NODE.key.
 certificates: meridian-certificates

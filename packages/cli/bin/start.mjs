@@ -40,10 +40,8 @@ async function start([verb, ...rest]) {
 }
 
 function refuseOldNode() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  const isNewEnough = (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major >= 24;
-  if (isNewEnough) return;
-  say(`Node ${process.versions.node} is too old: 20.19, 22.12 or 24 and later are needed.`);
+  if (Number.parseInt(process.versions.node) >= 26) return;
+  say(`Meridian needs Node 26 or later, and this is Node ${process.versions.node}.`);
   process.exit(1);
 }
 

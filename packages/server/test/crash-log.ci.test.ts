@@ -13,7 +13,7 @@ test("every open node of a process logs the error that ends it, and nothing befo
     setImmediate(() => {
       throw new Error("broken invariant: a rule");
     });`;
-  const options = ["--import", "tsx", "--conditions=@meridian/source", "--input-type=module"];
+  const options = ["--conditions=@meridian/source", "--input-type=module"];
   const { status, stderr } = spawnSync(process.execPath, [...options, "--eval", program], {
     encoding: "utf8",
   });

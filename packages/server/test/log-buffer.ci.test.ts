@@ -64,7 +64,7 @@ function loggingArguments(ending: string, to = 1): readonly string[] {
     for (let at = 0; at < 4000; at += 1) log.info({ at }, "x".repeat(1000));
     writeSync(${to}, String(droppedLogLines()));
     ${ending}`;
-  const options = ["--import", "tsx", "--conditions=@meridian/source", "--input-type=module"];
+  const options = ["--conditions=@meridian/source", "--input-type=module"];
   return [...options, "--eval", program];
 }
 

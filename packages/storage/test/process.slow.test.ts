@@ -142,7 +142,7 @@ test("a full disk allows opening and reading, and writes once there is space", a
 const isolator = "unshare";
 const writing = new URL("./child.ts", import.meta.url);
 const maintaining = new URL("./maintenance.ts", import.meta.url);
-const sourceOptions = ["--conditions", "@meridian/source", "--import", "tsx"];
+const sourceOptions = ["--conditions", "@meridian/source"];
 
 /**
  * Starts a writer process. `written` waits for a given number of further writes or for the process

@@ -64,7 +64,7 @@ export async function runSlowed(
 
 /** The program used to trace a process's system calls and inject faults. */
 const tracer = "strace";
-const source = ["--conditions", "@meridian/source", "--import", "tsx"] as const;
+const source = ["--conditions", "@meridian/source"] as const;
 const watched =
   "openat rename renameat renameat2 unlink unlinkat fsync fdatasync write writev pwrite64".split(
     " ",

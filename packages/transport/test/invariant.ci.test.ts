@@ -13,7 +13,7 @@ test("a broken invariant ends the process although its caller catches the error"
     } catch {
       console.log("caught");
     }`;
-  const args = ["--import", "tsx", "--input-type=module", "--eval", program];
+  const args = ["--input-type=module", "--eval", program];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   expect({ status, stdout }).toEqual({ status: 1, stdout: "caught\n" });
   expect(stderr).toContain("broken invariant: a write is answered once");

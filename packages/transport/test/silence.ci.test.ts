@@ -120,7 +120,7 @@ describe("an address that does not answer", () => {
 
 test("an address that does not answer is left alone after its channel is closed", async () => {
   const { port, sockets } = await silence();
-  const source = ["--conditions", "@meridian/source", "--import", "tsx"];
+  const source = ["--conditions", "@meridian/source"];
   const program = [...source, "--input-type=module", "--eval", asking, `127.0.0.1:${port}`];
   const { stdout } = await promisify(execFile)(process.execPath, program, {
     cwd: import.meta.dirname,

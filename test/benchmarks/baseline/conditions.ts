@@ -20,7 +20,6 @@ export function countingHash(name: string): string {
   const files = [
     ...filesIn("test/benchmarks/counts/"),
     ...filesIn("test/benchmarks/lone/"),
-    "test/benchmarks/file-work.ts",
     "test/benchmarks/still-time.ts",
     "test/scene-runtime.ts",
   ];

@@ -26,11 +26,7 @@ export const loaders: readonly string[] = [
   "--import",
   `${simulator}/plant-loader.mjs`,
   "--import",
-  "tsx",
-  "--import",
   `${import.meta.dirname}/../baseline/sources.mjs`,
-  "--import",
-  `${import.meta.dirname}/plain-names.mjs`,
   "--conditions=@meridian/source",
 ];
 

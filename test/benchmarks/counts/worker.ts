@@ -2,7 +2,6 @@
  * `worker.ts NAME...`: runs the named workloads, or all if none is named, in this process and
  * prints their cost per operation as JSON. `child.ts` starts it with the required flags.
  */
-import { untilFileWorkEnds } from "../file-work.ts";
 import { stopTime } from "../still-time.ts";
 import { type Case, cases, warmedUp } from "./cases.ts";
 import { counters, type Counts, poolBytes } from "./counter.ts";
@@ -32,7 +31,6 @@ async function measured(workload: Case): Promise<Measured> {
 }
 
 Buffer.poolSize = poolBytes;
-await untilFileWorkEnds();
 // Real sockets have real timers, which would fire during their own workload or a later one.
 stopTime();
 

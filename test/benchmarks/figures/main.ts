@@ -40,7 +40,7 @@ function compare(page: string, kind: readonly string[], options: readonly string
 }
 
 function size(name: string): void {
-  const file = measured(`${name}.md`, ["--import", "tsx", "test/benchmarks/size/main.ts", name]);
+  const file = measured(`${name}.md`, ["test/benchmarks/size/main.ts", name]);
   const markers = { begin: `<!-- size ${name}: begin -->`, end: `<!-- size ${name}: end -->` };
   replace(join(pages, "size.md"), markers, readFileSync(file, "utf8"));
 }

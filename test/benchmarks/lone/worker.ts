@@ -6,7 +6,6 @@ import { until } from "../../system/support/condition.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 import { flags, loaders } from "../counts/child.ts";
 import { type Counted, perOperation, type Total, unsettledStatus } from "./cost.ts";
-import { untilFileWorkEnds } from "../file-work.ts";
 import { stopTime } from "../still-time.ts";
 import { Turns } from "./turns.ts";
 import { type Ports, ways } from "./ways.ts";
@@ -55,7 +54,6 @@ const turns = new Turns(
   leader.pid ?? NaN,
   followers.map(({ pid }) => pid ?? NaN),
 );
-await untilFileWorkEnds();
 stopTime();
 turns.signal();
 

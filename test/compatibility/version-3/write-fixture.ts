@@ -1,5 +1,5 @@
 /**
- * Creates the fixture for a release: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where
+ * Creates the fixture for a release: `node write-fixture.ts CHECKOUT ARCHIVE`, where
  * CHECKOUT is a built checkout of the release. Its programs populate a platform and stop. They then
  * start on a copy of the data, and their observations are saved in `record.json`.
  */

@@ -1,5 +1,5 @@
 /**
- * Creates the fixture for a release: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where
+ * Creates the fixture for a release: `node write-fixture.ts CHECKOUT ARCHIVE`, where
  * CHECKOUT is a built checkout of the release. Its programs fill one platform that takes no
  * snapshot, and one that takes them all the time. They then observe a copy of each.
  */

@@ -1,5 +1,5 @@
 /**
- * Creates the fixture: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where CHECKOUT is a
+ * Creates the fixture: `node write-fixture.ts CHECKOUT ARCHIVE`, where CHECKOUT is a
  * built checkout of the release. Its programs fill a platform, and then observe a copy of it.
  */
 import { deepStrictEqual, ok } from "node:assert";

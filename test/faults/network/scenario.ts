@@ -27,7 +27,7 @@ export async function runNetworkScenario(
   const resolver = join(folder, "resolv.conf");
   writeFileSync(resolver, `nameserver ${nameServerAddress}\n`);
   const mounted = ["sh", "-ec", 'mount --bind "$0" /etc/resolv.conf; exec "$@"', resolver];
-  const program = [process.execPath, "--import", "tsx", join(import.meta.dirname, "isolated.ts")];
+  const program = [process.execPath, join(import.meta.dirname, "isolated.ts")];
   const words = ["--net", "--mount", ...mounted, ...program, folder, JSON.stringify(plan)];
   const child = spawn("unshare", words, { stdio: "inherit" });
   await once(child, "exit");

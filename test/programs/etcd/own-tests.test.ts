@@ -53,7 +53,6 @@ test.for([
 /** Starts `door-host.ts`, and returns its address. It ends with its standard input. */
 async function startHost(flags: readonly string[]): Promise<string> {
   const words = [
-    "--import=tsx",
     "--conditions=@meridian/source",
     join(import.meta.dirname, "door-host.ts"),
     ...flags,

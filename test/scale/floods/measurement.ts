@@ -130,7 +130,7 @@ async function measureFlood(
   await client.create(root + largeKey, new Uint8Array(largeBytes), { parents: true });
   await client.create("/regions/local/other", "", { ephemeral: true });
   // Use `nice`, because `setPriority` would not affect V8's threads.
-  const command = ["-n", String(niceness), process.execPath, "--import", "tsx", program];
+  const command = ["-n", String(niceness), process.execPath, program];
   const flooder = spawn("nice", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
   // Warm up: compiled code, caches and process startup must not count against the flood.
   await latenciesUntil(client, Promise.all([messageOf(flooder), sleep(quietMs)]));

@@ -81,7 +81,7 @@ class GuardedRegister implements AsyncDisposable {
     const script = fileURLToPath(new URL("../support/lock-worker.ts", import.meta.url));
     const to = [endpoints.join(","), "local", lockPath, nodePath, `${sessionTimeoutMs}`];
     this.#workers = Array.from({ length: workers }, () =>
-      fork(script, to, { execArgv: ["--import", "tsx"], env: cleanEnvironment() }),
+      fork(script, to, { execArgv: [], env: cleanEnvironment() }),
     );
     this.#ends = this.#workers.map((worker) => {
       worker.on("message", (request: WorkerRequest) => void this.#answer(worker, request));

@@ -26,7 +26,7 @@ export async function expectToPass<Name extends keyof typeof scenarios>(
 ): Promise<void> {
   const reason = whyNoWan();
   if (reason !== undefined) skip(reason);
-  const program = [process.execPath, "--import", "tsx", join(import.meta.dirname, "isolated.ts")];
+  const program = [process.execPath, join(import.meta.dirname, "isolated.ts")];
   const words = ["--net", ...program, name, JSON.stringify(args)];
   const child = spawn("unshare", words, { cwd: root, signal });
   child.stdout.on("data", (figures: Buffer) => console.info(figures.toString().trimEnd()));

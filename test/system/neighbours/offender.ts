@@ -13,7 +13,7 @@ buildSync({
   bundle: true,
   format: "esm",
   platform: "node",
-  target: "node20",
+  target: "node26",
   external: ["@grpc/*", "protobufjs", "@meridian/doors/etcd-protocol"],
 });
 

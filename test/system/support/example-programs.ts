@@ -52,7 +52,7 @@ export class ExamplePrograms {
 
   /** Runs all pages in sequence, and calls `ended` after each. */
   async run(ended: (end: ProgramEnd) => void): Promise<void> {
-    const args = ["--import", "tsx", join(this.#folder, "main.ts")];
+    const args = [join(this.#folder, "main.ts")];
     const child = spawn(process.execPath, args, {
       cwd: this.#folder,
       env: cleanEnvironment(),

@@ -95,7 +95,7 @@ function startWorker(
 ): ChildProcess {
   const script = fileURLToPath(new URL("time-worker.ts", import.meta.url));
   const worker = fork(script, [endpoints.join(","), "local", name], {
-    execArgv: ["--import", "tsx"],
+    execArgv: [],
     env: { ...cleanEnvironment(), ...environment },
   });
   worker.on("message", (sight: Sight) => book.add(sight));

@@ -1,6 +1,6 @@
 /** A server of the floor. Its arguments are its file, its port, and the ports of its followers. */
 import { fdatasync, openSync, writeSync } from "node:fs";
-import { connect, createServer } from "node:http2";
+import { connect, createServer, type ServerHttp2Stream } from "node:http2";
 
 import { QuorumLog } from "./quorum-log.ts";
 
@@ -21,7 +21,7 @@ for (const [index, follower] of followers.entries()) {
 }
 
 createServer()
-  .on("stream", (stream) => {
+  .on("stream", (stream: ServerHttp2Stream) => {
     stream.respond({ ":status": 200 });
     // A loader may reset its connections at the end of a turn.
     stream.on("data", log.accept(stream)).on("error", () => {});

@@ -134,7 +134,7 @@ export class ZookeeperConnection implements FlowOwner {
     this.#account = new InputAccount(this.#flow);
     socket.setNoDelay(true);
     socket.setTimeout(greetingMaxMs, () => this.end("the handshake timed out"));
-    socket.on("data", (chunk) => this.#receive(chunk));
+    socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     socket.on("drain", () => {
       this.#forwarded?.onDrain();
       this.session?.drained();

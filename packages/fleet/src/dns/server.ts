@@ -60,7 +60,7 @@ function serveStream(socket: Socket, answer: AnswerCaller): void {
   let rest = Buffer.alloc(0);
   socket.setTimeout(idleMsMax, () => socket.destroy());
   socket.on("error", () => socket.destroy());
-  socket.on("data", (chunk) => {
+  socket.on("data", (chunk: Buffer) => {
     rest = Buffer.concat([rest, chunk]);
     while (rest.length >= prefixBytes) {
       const end = prefixBytes + rest.readUInt16BE(0);

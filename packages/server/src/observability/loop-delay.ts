@@ -1,4 +1,4 @@
-import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
+import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { LoopDelay } from "@meridian/serving";
 
 /**
@@ -22,7 +22,7 @@ export function loopDelay(): LoopDelay {
 let watching: LoopWatch | undefined;
 
 class LoopWatch {
-  readonly #histogram: IntervalHistogram = monitorEventLoopDelay({ resolution: resolutionMs });
+  readonly #histogram = monitorEventLoopDelay({ resolution: resolutionMs });
   #before: LoopDelay = { p99Us: 0, maxUs: 0 };
 
   constructor() {

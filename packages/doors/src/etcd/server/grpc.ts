@@ -108,7 +108,9 @@ export class GrpcServer {
       maxSessionMemory: 1_000,
       ...resetsMax,
     });
-    this.#server.on("stream", (stream, head) => this.#accept(stream, head));
+    this.#server.on("stream", (stream: http2.ServerHttp2Stream, head) =>
+      this.#accept(stream, head),
+    );
   }
 
   /** Serves a connection whose first bytes have not been consumed yet. */
