@@ -11,7 +11,6 @@ import { cleanEnvironment, meridianOk, program } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { startSmallestPlatform } from "../support/smallest-platform.ts";
 
-const release = "b59ce3dc";
 /** The story ends as it begins, so that each command tells it on the same platform. */
 const story = [
   "quota set /global/q --nodes 5",
@@ -67,8 +66,8 @@ function run(command: string, line: string, endpoint: string): Promise<unknown> 
 test.for(["this", "the last"])(
   "the command is unchanged at servers of %s release",
   async (servers, context) => {
-    context.skip(!hasEarlierRelease(release), "needs the repository's history");
-    const released = join(earlierRelease(release), "packages/cli/bin/meridian.js");
+    context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+    const released = join(earlierRelease(), "packages/cli/bin/meridian.js");
     await using scratch = new Scratch("admin-release");
     const port = await claimPorts("platform");
     await using _nodes = startSmallestPlatform(scratch, port, () =>

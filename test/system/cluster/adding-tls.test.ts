@@ -1,13 +1,11 @@
 /** Takes a fleet through the steps of the page on adding TLS, exactly as written. */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 
-import * as today from "@meridian/client";
+import * as sdk from "@meridian/client";
 import { expect, test } from "vitest";
 
 import { until } from "../support/condition.ts";
-import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { MixedLoad } from "../support/mixed-load.ts";
 import { program, root } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
@@ -17,8 +15,7 @@ const region = "eu-west";
 const nodes = [1, 2, 3].map((number) => `${region}-${number}`);
 const deadlineMs = 10_000;
 
-test("a fleet gets certificates, and its clients notice nothing", async (context) => {
-  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the repository's history");
+test("a fleet gets certificates, and its clients notice nothing", async () => {
   await using scratch = new Scratch("switching");
   const port = await claimPorts("servers");
   const endpoints = nodes.map((_, index) => `127.0.0.1:${port + index}`);
@@ -45,7 +42,7 @@ test("a fleet gets certificates, and its clients notice nothing", async (context
   /** Runs a step while clients perform mixed operations. */
   const underLoad = async (
     name: string,
-    connect: (options: today.ConnectOptions) => Promise<today.Meridian>,
+    connect: (options: sdk.ConnectOptions) => Promise<sdk.Meridian>,
     step: () => Promise<void>,
   ): Promise<void> => {
     const home = `/regions/${region}/${name}`;
@@ -66,9 +63,7 @@ test("a fleet gets certificates, and its clients notice nothing", async (context
 
   await type("meridian fleet render fleet.yaml --to out --format config");
   for (const name of nodes) await type(`ssh 127.0.0.1 sudo systemctl restart meridian@${name}`);
-  const earlier = join(earlierRelease(), "packages/client/dist/index.js");
-  const before = (await import(pathToFileURL(earlier).href)) as typeof today;
-  await underLoad("plain", before.connect, async () => {
+  await underLoad("plain", sdk.connect, async () => {
     await follow(1);
     edit((text) => text.replace("certificates: off\n", steps[1]?.yaml ?? ""));
     await follow(2);
@@ -77,12 +72,12 @@ test("a fleet gets certificates, and its clients notice nothing", async (context
   await follow(3);
   const file = (name: string): Buffer => readFileSync(join(scratch.path, "certificates", name));
   const web = { authority: file("ca.pem"), certificate: file("web.pem"), key: file("web.key") };
-  const connect = (options: today.ConnectOptions) => today.connect({ ...options, tls: web });
+  const connect = (options: sdk.ConnectOptions) => sdk.connect({ ...options, tls: web });
   await underLoad("encrypted", connect, async () => {
     edit((text) => text.replace("plain: accept\n", ""));
     await follow(4);
   });
-  const late = today.connect({ endpoints, region, deadlineMs });
+  const late = sdk.connect({ endpoints, region, deadlineMs });
   await expect(late).rejects.toThrow(/used plain text, but this port requires TLS/);
 });
 

@@ -11,7 +11,7 @@ import { Writers } from "./writers.ts";
 export async function upgrade(built: string, order: readonly string[]): Promise<void> {
   const released = (await import(join(built, "packages/client/dist/index.js"))) as typeof current;
   const program = join(built, "packages/cli/bin/meridian.js");
-  // A lock must outlast the release's own failover, which takes up to 7.4 s.
+  // A lock must outlast each failover, also on a busy machine.
   await using sites = await Sites.start({ program, sessionTimeoutMs: 30_000 });
   const [writers, observer] = [new Writers(), await sites.client("europe")];
   await observer.create(`${zone}/counter`);

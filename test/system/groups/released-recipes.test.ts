@@ -1,4 +1,4 @@
-/** Each released SDK shares a counter, a queue and a lock with today's, on today's servers. */
+/** The last release's SDK shares a counter, a queue and a lock with today's, on today's servers. */
 import { join } from "node:path";
 
 import type { connect, Meridian } from "@meridian/client";
@@ -9,16 +9,13 @@ import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts
 import { Scratch } from "../support/scratch.ts";
 import { deadlineMs, GroupedPlatform } from "./grouped-platform.ts";
 
-const releases = ["8d1e7d4", "da7fc5aa", "52126d82", "756d70c5", "f158a394", "b59ce3dc"] as const;
-const missing = releases.find((release) => !hasEarlierRelease(release));
-
 let scratch: Scratch;
 let platform: GroupedPlatform;
 let current: Meridian;
 
 beforeAll(async () => {
   // A build blocks this process, so it must precede all connections.
-  if (missing === undefined) for (const release of releases) earlierRelease(release);
+  if (hasEarlierRelease()) earlierRelease();
   scratch = new Scratch("released-recipes");
   platform = await GroupedPlatform.start(scratch, {
     groups: { global: ["a"] },
@@ -37,28 +34,28 @@ afterAll(async () => {
   for (const part of [platform, scratch]) await part[Symbol.asyncDispose]();
 });
 
-test.for(releases)("the SDK of %s shares its recipes with today's", async (release, context) => {
-  context.skip(missing !== undefined, `needs commit ${missing} in the repository's history`);
-  const entry = join(earlierRelease(release), "packages/client/dist/index.js");
+test("the last release's SDK shares its recipes with today's", async (context) => {
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const entry = join(earlierRelease(), "packages/client/dist/index.js");
   const earlier = (await import(entry)) as { connect: typeof connect };
   await using old = await earlier.connect(platform.optionsAt("b"));
   const both = [old, current];
   for (const zone of ["/global", "/late", "/regional", "/shared"]) {
-    const counters = both.map((client) => client.counter(`${zone}/${release}/count`));
+    const counters = both.map((client) => client.counter(`${zone}/recipes/count`));
     await Promise.all(counters.map((it) => it.increment().then(() => it.add(10))));
     for (const counter of counters)
       await until("both count 22", 30_000, async () => (await counter.get()) === 22 || undefined);
     if (zone === "/shared") continue;
     for (const [one, other] of [both, both.toReversed()] as [Meridian, Meridian][]) {
-      await one.queue(`${zone}/${release}/jobs`).offer("job");
-      const item = await other.queue(`${zone}/${release}/jobs`).take({ deadlineMs });
-      expect([item.text, await one.queue(`${zone}/${release}/jobs`).tryTake()]).toEqual([
+      await one.queue(`${zone}/recipes/jobs`).offer("job");
+      const item = await other.queue(`${zone}/recipes/jobs`).take({ deadlineMs });
+      expect([item.text, await one.queue(`${zone}/recipes/jobs`).tryTake()]).toEqual([
         "job",
         undefined,
       ]);
       await item.ack();
-      await using _ = await one.lock(`${zone}/${release}/lock`).acquire({ deadlineMs });
-      expect(await other.lock(`${zone}/${release}/lock`).tryAcquire()).toBeUndefined();
+      await using _ = await one.lock(`${zone}/recipes/lock`).acquire({ deadlineMs });
+      expect(await other.lock(`${zone}/recipes/lock`).tryAcquire()).toBeUndefined();
     }
   }
 });

@@ -1,21 +1,20 @@
-/** Upgrades a platform of 756d70c5 one node at a time, while that release's SDK moves zones. */
+/** Upgrades a platform of the last release one node at a time, while its SDK moves zones. */
 import type { Meridian } from "@meridian/client";
 import { expect, test } from "vitest";
 
 import { readStore, writeStore } from "../../compatibility/version-4/etcd.ts";
 import { RecipeClient } from "../regions/recipe-client.ts";
 import { until } from "../support/condition.ts";
-import { hasEarlierRelease } from "../support/earlier-release.ts";
+import { hasEarlierRelease, lastRelease } from "../support/earlier-release.ts";
 import { meridianOk } from "../support/program.ts";
 import { Scratch } from "../support/scratch.ts";
 import { plain, sdk } from "./callers.ts";
 import { deadlineMs, GroupedPlatform, type Plan, zoneOf } from "./grouped-platform.ts";
 import { ZoneLoad } from "./zone-load.ts";
 
-const release = "756d70c5";
 const strict = { consistency: "strict" } as const;
 const plan: Plan = {
-  release,
+  release: lastRelease,
   processPer: "node",
   groups: { global: ["a"], europe: ["b", "a", "c"] },
   regions: ["a", "b"],
@@ -29,7 +28,7 @@ const plan: Plan = {
 const order = ["a", "b", "europe-witness", "europe-secondary", "europe-primary", "global-primary"];
 
 test("groups, moved zones, locks and etcd stores outlast the upgrade", async (context) => {
-  context.skip(!hasEarlierRelease(release), `needs commit ${release} in the repository's history`);
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
   await using scratch = new Scratch("group-upgrade");
   await using platform = await GroupedPlatform.start(scratch, plan);
   const finalize = () => meridianOk(["fleet", "finalize", "--endpoints", platform.address("a")]);

@@ -8,11 +8,9 @@ import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts
 import { program } from "../support/program.ts";
 import { RememberingEtcd } from "./remembering-clients.ts";
 
-const commit = "b59ce3dc";
-
 test("an upgrade and a downgrade keep the cluster id, and lower no number", async (context) => {
-  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
-  const released = join(earlierRelease(commit), "packages/cli/bin/meridian.js");
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const released = join(earlierRelease(), "packages/cli/bin/meridian.js");
   const plan = { regions: { eu: { voters: 1 } }, processes: { eu: ["eu-1"] } };
   await using platform = await StorePlatform.start(plan, released);
   const etcd = new RememberingEtcd((await platform.create("patroni", "etcd"))("eu-1"));

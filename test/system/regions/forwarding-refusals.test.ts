@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { createAuthority, issueCertificate } from "@meridian/security";
 import { expect, test } from "vitest";
 
-import { Server, type Surroundings } from "../support/cluster.ts";
+import { Server } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
-import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { codeOf, credentialsFor, GenericClient } from "./generic-client.ts";
 
@@ -16,7 +15,6 @@ function start(
   scratch: Scratch,
   region: string,
   addresses: Readonly<Record<string, string>>,
-  surroundings: Surroundings = {},
   settings: object = {},
 ): Server & AsyncDisposable {
   const membersOf = (name: string) => [
@@ -35,12 +33,7 @@ function start(
     ],
     ...settings,
   };
-  const server = new Server(
-    scratch,
-    { name: own.node, address },
-    JSON.stringify(config),
-    surroundings,
-  );
+  const server = new Server(scratch, { name: own.node, address }, JSON.stringify(config));
   server.start();
   return Object.assign(server, {
     [Symbol.asyncDispose]: async () => {
@@ -61,29 +54,6 @@ test("a call that comes back to its own cluster ends there", async () => {
   const loop = /^REGION_UNAVAILABLE .*a-1 of a answers there: correct the topology/;
   expect(await refusalOf(client.set("/regions/b", ""))).toMatch(loop);
   expect(await refusalOf(client.get("/regions/b"))).toMatch(loop);
-});
-
-test("an owner of an earlier release is named, for the caller to follow", async (context) => {
-  context.skip(!hasEarlierRelease("da7fc5aa"), "needs the repository's history");
-  const program = join(earlierRelease("da7fc5aa"), "packages/cli/bin/meridian.js");
-  await using scratch = new Scratch("forwarding-earlier");
-  const port = await claimPorts("servers");
-  const addresses = { a: `127.0.0.1:${port}`, b: `127.0.0.1:${port + 1}` };
-  await using earlier = start(scratch, "a", addresses, { programOf: () => program });
-  await using current = start(scratch, "b", addresses);
-  using client = new GenericClient(current.address);
-  using direct = new GenericClient(earlier.address);
-  await until("a takes writes", 60_000, () => direct.call("Create", { create: { path: "/x" } }));
-  await until("b takes writes", 60_000, () => client.set("/regions/b", ""));
-  // If a starts late, b takes it for silent until it has connected again.
-  const mirrored = { consistency: "CONSISTENCY_REGIONAL" };
-  await until("b has heard from a", 60_000, () => client.get("/x", mirrored));
-  const moved = new RegExp(`^MOVED .*call a node of a \\(${earlier.address}\\)`);
-  expect(await refusalOf(client.set("/x", "forwarded"))).toMatch(moved);
-  expect(await refusalOf(client.get("/x"))).toMatch(moved);
-  const watch = client.watch("/x", { consistency: "CONSISTENCY_STRICT" });
-  expect(await until("the watch ends", 30_000, () => watch.code)).toBe("MOVED");
-  expect((await direct.get("/x")).response.node?.stat.version).toBe(0);
 });
 
 /** Creates an authority, and returns the means to give its nodes and callers certificates. */
@@ -120,8 +90,8 @@ test("over TLS, a forwarded call has its caller's rights and not those of the no
   const port = await claimPorts("servers");
   const addresses = { a: `127.0.0.1:${port}`, b: `127.0.0.1:${port + 1}` };
   const authority = await authorityIn(scratch);
-  await using owner = start(scratch, "a", addresses, {}, await authority.node("a"));
-  await using near = start(scratch, "b", addresses, {}, await authority.node("b"));
+  await using owner = start(scratch, "a", addresses, await authority.node("a"));
+  await using near = start(scratch, "b", addresses, await authority.node("b"));
   using admin = await authority.caller(owner.address, "admin");
   using client = await authority.caller(near.address, "client");
   const create = (path: string, text = "") => {

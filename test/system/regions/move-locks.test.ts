@@ -8,13 +8,12 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { connect, Meridian } from "@meridian/client";
+import type { Meridian } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
 import { expect, test } from "vitest";
 
 import { until } from "../support/condition.ts";
 import { randomOf } from "../support/damage.ts";
-import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { printFigure } from "../support/figures.ts";
 import { pythonWith, succeeds } from "../support/installed.ts";
 import { RunningCommand } from "../support/running-command.ts";
@@ -95,14 +94,10 @@ test(`${moves} moves keep ${locks} locks and their waiters`, async (context) => 
   expect((await Promise.all(holders.map((each) => each.end()))).flat()).toEqual([]);
 }, 1_800_000);
 
-test("the client of da7fc5aa moves a zone, and the admin API does", async (context) => {
-  context.skip(!hasEarlierRelease("da7fc5aa"), "needs commit da7fc5aa in the repository's history");
-  const earlier = (await import(
-    join(earlierRelease("da7fc5aa"), "packages/client/dist/index.js")
-  )) as { connect: typeof connect };
-  await using scratch = new Scratch("move-earlier");
+test("the SDK moves a zone, and the admin API does", async () => {
+  await using scratch = new Scratch("move-callers");
   await using platform = await SmallRegions.start(scratch, ["a", "b"]);
-  await using old = await earlier.connect({ endpoints: [platform.address("a")] });
+  const operator = await platform.client("a");
   const client = await platform.client("b");
   await client.create(`${zone}/load`, "", { parents: true });
   const held = await client.lock(`${zone}/lock`).acquire();
@@ -112,7 +107,7 @@ test("the client of da7fc5aa moves a zone, and the admin API does", async (conte
     perSecond: 200,
   });
   const steps: string[] = [];
-  const moved = await old.zones.move(zone, "b", { onStep: (step) => steps.push(step) });
+  const moved = await operator.zones.move(zone, "b", { onStep: (step) => steps.push(step) });
   expect([moved.to, steps]).toEqual(["b", ["sealed", "drained", "switched", "started"]]);
 
   const channel = openChannel(platform.address("b"));

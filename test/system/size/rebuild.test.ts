@@ -11,12 +11,11 @@ import { until } from "../support/condition.ts";
 import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { program } from "../support/program.ts";
 
-const commit = "b59ce3dc";
 const count = 3_000;
 
 test("each release rebuilds a member of the other, and today's its own", async (context) => {
-  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
-  const released = join(earlierRelease(commit), "packages/cli/bin/meridian.js");
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const released = join(earlierRelease(), "packages/cli/bin/meridian.js");
   const plan = { ...threeNodes, limits: { snapshotEntries: 20, keptEntries: 5 } };
   await using platform = await StorePlatform.start(plan, released);
   const doorAt = await platform.create("busy", "etcd");

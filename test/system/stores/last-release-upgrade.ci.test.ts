@@ -11,7 +11,7 @@ import { readings } from "../../compatibility/version-6/observations.ts";
 
 test("stores, sessions, large values and old revisions outlast the upgrade", async (context) => {
   await expectUpgrade(context, {
-    commit: "b59ce3dc",
+    commit: "c81346fd",
     platformOf: (release, folder, port, limits) => new LargePlatform(release, folder, port, limits),
     prepare: (platform) => platform.writeSecrets(),
     async write(platform) {

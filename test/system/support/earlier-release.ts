@@ -4,12 +4,16 @@ import { join } from "node:path";
 
 import { root } from "./program.ts";
 
-/** The commits that count as released, oldest first. */
-export type Release = "8d1e7d4" | "da7fc5aa" | "52126d82" | "756d70c5" | "f158a394" | "b59ce3dc";
+/** The release from which a rolling upgrade starts: 0.6.0. */
+export const lastRelease = "c81346fd";
+
+/** The releases that tests build: the last one, and 0.5.0, whose nodes and SDKs are refused. */
+export type Release = typeof lastRelease | "b59ce3dc" | "da7fc5aa";
+
 const modules = join(root, "node_modules");
 
 /** Whether the earlier release can be built. A shallow clone does not contain its commit. */
-export function hasEarlierRelease(commit: Release = "8d1e7d4"): boolean {
+export function hasEarlierRelease(commit: Release = lastRelease): boolean {
   try {
     execFileSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root, stdio: "ignore" });
     return true;
@@ -22,7 +26,7 @@ export function hasEarlierRelease(commit: Release = "8d1e7d4"): boolean {
  * Builds the earlier release from the repository's history, and returns its directory. Later calls
  * reuse the build. Its packages import each other, and everything else from this checkout.
  */
-export function earlierRelease(commit: Release = "8d1e7d4"): string {
+export function earlierRelease(commit: Release = lastRelease): string {
   const place = join(modules, ".cache/meridian", commit);
   if (existsSync(place)) return place;
   const building = `${place}.${process.pid}`;

@@ -1,4 +1,4 @@
-/** The guards of stores against earlier releases, a real etcd, and a region without doors. */
+/** The guards of stores against the last release, a real etcd, and a region without doors. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
@@ -14,39 +14,36 @@ import { StorePlatform, threeNodes } from "../store-platform.ts";
 const globalNodes = Object.values(threeNodes.processes).flat();
 const oneProcess = { ...threeNodes, processes: { all: globalNodes } };
 
-test.for(["f158a394", "b59ce3dc"] as const)(
-  "the command of %s cannot destroy a protected store",
-  async (release, context) => {
-    context.skip(!hasEarlierRelease(release), `needs commit ${release} in the history`);
-    const program = join(earlierRelease(release), "packages/cli/bin/meridian.js");
-    await using platform = await StorePlatform.start(oneProcess);
-    const door = await platform.create("s", "etcd", "--deletion-protection");
-    await platform.create("blank", "etcd");
-    const ask = (method: string, body: object) => callEtcd(door("eu-global-1"), method, body);
-    // More keys than a recursive delete has in one batch.
-    const keys = Array.from({ length: 300 }, (_, at) => base64(`/app/${at}`));
-    await Promise.all(keys.map((key) => ask("kv/put", { key, value: key })));
-    const env = { ...cleanEnvironment(), MERIDIAN_ENDPOINTS: platform.endpoints.join() };
-    const lines = [
-      "store rm s",
-      "store rm s --delete-data",
-      "delete -r /stores/s",
-      "delete -r /stores/s/app",
-      "zone rm /stores/s",
-      ...(release === "b59ce3dc" ? ["store restore s --from-store blank"] : []),
-    ];
-    for (const line of lines) {
-      const child = spawn(process.execPath, [program, ...line.split(" ")], { env });
-      const { code, stderr } = await untilEnd(child);
-      expect(code, `meridian ${line}`).not.toBe(0);
-      expect(stderr, `meridian ${line}`).toMatch(
-        /protected from|holds store s|bookkeeping|needs this zone/,
-      );
-    }
-    const all = { key: base64("/"), range_end: base64("0"), count_only: true };
-    expect(await ask("kv/range", all)).toMatchObject({ count: "300" });
-  },
-);
+test("the command of the last release cannot destroy a protected store", async (context) => {
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const program = join(earlierRelease(), "packages/cli/bin/meridian.js");
+  await using platform = await StorePlatform.start(oneProcess);
+  const door = await platform.create("s", "etcd", "--deletion-protection");
+  await platform.create("blank", "etcd");
+  const ask = (method: string, body: object) => callEtcd(door("eu-global-1"), method, body);
+  // More keys than a recursive delete has in one batch.
+  const keys = Array.from({ length: 300 }, (_, at) => base64(`/app/${at}`));
+  await Promise.all(keys.map((key) => ask("kv/put", { key, value: key })));
+  const env = { ...cleanEnvironment(), MERIDIAN_ENDPOINTS: platform.endpoints.join() };
+  const lines = [
+    "store rm s",
+    "store rm s --delete-data",
+    "delete -r /stores/s",
+    "delete -r /stores/s/app",
+    "zone rm /stores/s",
+    "store restore s --from-store blank",
+  ];
+  for (const line of lines) {
+    const child = spawn(process.execPath, [program, ...line.split(" ")], { env });
+    const { code, stderr } = await untilEnd(child);
+    expect(code, `meridian ${line}`).not.toBe(0);
+    expect(stderr, `meridian ${line}`).toMatch(
+      /protected from|holds store s|bookkeeping|needs this zone/,
+    );
+  }
+  const all = { key: base64("/"), range_end: base64("0"), count_only: true };
+  expect(await ask("kv/range", all)).toMatchObject({ count: "300" });
+});
 
 describe.for(etcdReleases)("a copy from $name", ({ program, isThere, remedy }) => {
   const enableAuthentication = async (endpoint: string, ...flags: readonly string[]) => {

@@ -34,7 +34,6 @@ import { program } from "../../support/program.ts";
 import { type Contender, counterTasks, type Records } from "./guarded-counter.ts";
 import { StorePlatform, threeNodes } from "../store-platform.ts";
 
-const commit = "b59ce3dc";
 const seed = 1;
 const regions = Object.keys(threeNodes.processes);
 const [keys, znodes] = ["/stores/keys", "/stores/znodes"];
@@ -44,10 +43,10 @@ const lastingMs = 40_000;
 const stepsMin = 2;
 
 test("locks and leases pass the judge during an upgrade and the way back", async (context) => {
-  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
   const install = missingPrograms();
   context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
-  const built = earlierRelease(commit);
+  const built = earlierRelease();
   const released = join(built, "packages/cli/bin/meridian.js");
   await using platform = await StorePlatform.start(threeNodes, released);
   await using clients = await openClients(platform, built);
@@ -71,10 +70,9 @@ test("locks and leases pass the judge during an upgrade and the way back", async
     );
     return isOpening ? undefined : ids;
   });
-  const calls = lockCalls(clients.gateway(), records);
   const tasks = [
     ...(await lockTasks(clients, records)),
-    ...contenderTasks(calls, findings),
+    ...contenderTasks(lockCalls(clients.gateway(), records), findings),
     ...sessionTasks(scene),
   ];
   using crew = new Crew(tasks, seed, findings);
@@ -88,10 +86,8 @@ test("locks and leases pass the judge during an upgrade and the way back", async
 
   await advance("on the last release");
   await replaceNodes(platform, program, (node) => advance(`upgrading ${node}`));
-  calls.mayGiveUp = true;
   await renewLeasesLate(clients.gateway(), findings);
   await advance("on this release");
-  calls.mayGiveUp = false;
   await replaceNodes(platform, released, (node) => advance(`taking back ${node}`));
 
   expect(await sessionsNow()).toEqual(sessions);
@@ -244,7 +240,7 @@ async function leaseScene(clients: Clients, findings: Findings): Promise<Scene> 
   return { findings, values: new Values(), nodeClients, etcd };
 }
 
-/** The last release can confirm the renewal of a lease that is ending, so this needs new nodes. */
+/** Renews leases just as they end. */
 async function renewLeasesLate(gateway: Gateway, findings: Findings): Promise<void> {
   using crew = new Crew(renewalTasks(gateway, findings), seed, findings);
   await until("late renewals are checked", 30_000, () => findings.counts.renewal);
@@ -252,16 +248,10 @@ async function renewLeasesLate(gateway: Gateway, findings: Findings): Promise<vo
   gateway[Symbol.dispose]();
 }
 
-/**
- * Reports the waits in etcd's `Lock` and `Election` services. No call is given up unless
- * `mayGiveUp` is set: in the last release, such a call can delete the key of its repetition.
- */
-function lockCalls(gateway: Gateway, records: Records): LockCalls & { mayGiveUp: boolean } {
+/** Reports the waits in etcd's `Lock` and `Election` services. */
+function lockCalls(gateway: Gateway, records: Records): LockCalls {
   return {
-    mayGiveUp: false,
-    async call(method, body, limitMs) {
-      return this.mayGiveUp ? await gateway.call(method, body, limitMs) : undefined;
-    },
+    call: gateway.call.bind(gateway),
     grant: gateway.grant.bind(gateway),
     revoke: gateway.revoke.bind(gateway),
     has: gateway.has.bind(gateway),

@@ -1,4 +1,4 @@
-/** The command of 0.5.0 reads the table of stores itself, also on a platform of today. */
+/** The command of 0.6.0 works on a platform of today. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -11,11 +11,9 @@ import { earlierRelease, hasEarlierRelease } from "../../system/support/earlier-
 import { cleanEnvironment, meridianOk } from "../../system/support/program.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 
-const commit = "b59ce3dc";
-
-test("it clones, backs up and restores stores that have later settings", async (context) => {
-  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
-  const program = join(earlierRelease(commit), "packages/cli/bin/meridian.js");
+test("it clones, backs up and restores stores, which keep their settings", async (context) => {
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const program = join(earlierRelease(), "packages/cli/bin/meridian.js");
   await using scratch = new Scratch("released-command");
   const port = await claimPorts("servers");
   await using cluster = await Cluster.start(scratch, 1, {
