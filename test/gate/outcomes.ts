@@ -67,8 +67,7 @@ function endOf(test: TestCase): End {
 /** Vitest reports a test that a filter or a failed hook has left out just like one that skips. */
 function skipOf(test: TestCase | TestSuite, note?: string): End {
   const line = lineOf(test);
-  const name = line.map((one) => one.name).join(" ");
-  const isFiltered = test.project.globalConfig.testNamePattern?.test(name) === false;
+  const isFiltered = test.project.globalConfig.testNamePattern?.test(test.fullName) === false;
   const suites = [test.module, ...line.filter((one) => one.type === "suite")];
   const isPrevented = suites.some((suite) => suite.errors().length > 0);
   if (note === undefined && (isFiltered || isPrevented)) return { kind: "unrun", reason: "" };

@@ -1,5 +1,5 @@
 /** A setup file of vitest. Without it, fast-check would take its seeds from the clock. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seed } from "./seed.ts";
 
 fc.configureGlobal({ seed });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Configuration, NodeId, VoterGroup } from "../src/index.ts";
 import {
@@ -57,8 +57,8 @@ function subsets(ids: readonly NodeId[]): ReadonlySet<NodeId>[] {
   );
 }
 
-test("quorums match the definition, for every set of voters", () => {
-  fc.assert(
+test("quorums match the definition, for every set of voters", async () => {
+  await fc.assert(
     fc.property(configurations, (configuration) => {
       const quorum = new Quorum(configuration);
       const wrong = subsets(votersOf(configuration)).filter(
@@ -70,8 +70,8 @@ test("quorums match the definition, for every set of voters", () => {
   );
 });
 
-test("any two quorums of one configuration share a voter", () => {
-  fc.assert(
+test("any two quorums of one configuration share a voter", async () => {
+  await fc.assert(
     fc.property(configurations, (configuration) => {
       const quorum = new Quorum(configuration);
       // A superset of a quorum is also a quorum, so it is enough to check each set against its
@@ -85,8 +85,8 @@ test("any two quorums of one configuration share a voter", () => {
   );
 });
 
-test("the committed index is the highest index that a quorum has reached", () => {
-  fc.assert(
+test("the committed index is the highest index that a quorum has reached", async () => {
+  await fc.assert(
     fc.property(
       configurations,
       fc.array(fc.nat(12), { minLength: 9, maxLength: 9 }),
@@ -102,8 +102,8 @@ test("the committed index is the highest index that a quorum has reached", () =>
   );
 });
 
-test("an election is won or lost as soon as open votes cannot change it", () => {
-  fc.assert(
+test("an election is won or lost as soon as open votes cannot change it", async () => {
+  await fc.assert(
     fc.property(
       configurations,
       fc.array(fc.option(fc.boolean(), { nil: undefined }), { minLength: 9, maxLength: 9 }),
@@ -124,7 +124,7 @@ test("an election is won or lost as soon as open votes cannot change it", () => 
   );
 });
 
-test("quorums of consecutive configurations always share a voter", () => {
+test("quorums of consecutive configurations always share a voter", async () => {
   const steps = fc.record({
     from: configurations,
     to: configurations,
@@ -132,7 +132,7 @@ test("quorums of consecutive configurations always share a voter", () => {
     id: fc.nat(8),
   });
   let allowed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(steps, ({ from, to, kind, id }) => {
       const next = [to, enter(from, to), leave(from), toggle(from, pool[id]!)][kind]!;
       if (transitionProblem(from, next) !== undefined) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Inflight } from "../src/replication/inflight.ts";
 import { ReplicatedLog } from "../src/log/replicated-log.ts";
@@ -59,7 +59,7 @@ class Twin {
    * Checks that the log never overstates what is durable, and is exact once all writes are
    * reported.
    */
-  check(): void {
+  checkasync(): void {
     const different = this.#log.findIndex((term, at) => this.#disk[at] !== term);
     const durable = different < 0 ? this.#log.length : different;
     const claimed = this.real.offset - 1;
@@ -71,8 +71,8 @@ class Twin {
   }
 }
 
-test("an index is durable exactly when disk and log agree up to it", () => {
-  fc.assert(
+test("an index is durable exactly when disk and log agree up to it", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const twin = new Twin();
       for (const action of steps) {
@@ -87,9 +87,9 @@ test("an index is durable exactly when disk and log agree up to it", () => {
   );
 });
 
-test("the search for the last index up to a term finds the same as a linear scan", () => {
+test("the search for the last index up to a term finds the same as a linear scan", async () => {
   const terms = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(terms, fc.nat(7), fc.nat(20), fc.nat(20), (unsorted, term, one, other) => {
       const sorted = unsorted.toSorted((a, b) => a - b);
       const disk = new MemoryDisk();

@@ -2,7 +2,7 @@
 import { measuredRoundTripTimes } from "@meridian/fleet/wan";
 import { plainText, plainValue } from "@meridian/input";
 import { parseNodeConfig } from "@meridian/server/config";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 
@@ -26,8 +26,8 @@ const value = fc.letrec((tie) => ({
   ),
 })).any;
 
-test("a value comes back as it was written, and is the same as YAML", () => {
-  fc.assert(
+test("a value comes back as it was written, and is the same as YAML", async () => {
+  await fc.assert(
     fc.property(fc.dictionary(text, value, { maxKeys: 4 }), (written) => {
       const file = plainText(written, "two\nlines");
       expect(plainValue(file)).toEqual(written);

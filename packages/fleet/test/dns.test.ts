@@ -156,7 +156,7 @@ test("the longest network tells where a caller is", () => {
   }
 });
 
-test("all addresses in the scope of an answer get that answer", () => {
+test("all addresses in the scope of an answer get that answer", async () => {
   const network = tuple(nat(255), integer({ min: 24, max: 32 }));
   const holds = property(array(network, { maxLength: 5 }), nat(255), (all, host) => {
     const networks = networksOf(all.map(([at, bits], index) => `10.0.0.${at}/${bits}=r${index}`));
@@ -166,7 +166,7 @@ test("all addresses in the scope of an answer get that answer", () => {
     // The scope is the same too, so no two scopes overlap.
     for (const other of scope) expect(networks.find(`10.0.0.${other}`)).toEqual(found);
   });
-  assert(holds, { seed: 7_871 });
+  await assert(holds, { seed: 7_871 });
 });
 
 test("the domain lists its name servers, also before the platform has answered", () => {

@@ -1,6 +1,6 @@
 import { ConfigError, yaml } from "@meridian/input";
 import { type NodeConfig, parseNodeConfig } from "@meridian/server/config";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { type Fleet, nodeConfig, parseFleet } from "../src/deployment/fleet.ts";
@@ -177,7 +177,7 @@ function expectFaithful(fleet: Fleet, kind: Rendering): void {
   }
 }
 
-test("a fleet renders to what `server --fleet` runs, or is refused with its line", () => {
+test("a fleet renders to what `server --fleet` runs, or is refused with its line", async () => {
   const passed = new Map<Rendering, number>();
   const property = fc.property(fleets, (document) => {
     const text = yaml().stringify(document, { aliasDuplicateObjects: false });
@@ -200,7 +200,7 @@ test("a fleet renders to what `server --fleet` runs, or is refused with its line
       });
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
   expect(renderings.filter((kind) => (passed.get(kind) ?? 0) < 10)).toEqual([]);
 });
 

@@ -24,8 +24,8 @@ test.each([
   expect(wantedObservers(region, policy)).toBe(wanted);
 });
 
-test("at a steady load the wanted number is reached, and stays", () => {
-  assert(
+test("at a steady load the wanted number is reached, and stays", async () => {
+  await assert(
     property(integer({ min: 0, max: 9_000 }), integer({ min: 0, max: 4 }), (reads, extra) => {
       const wanted = wantedObservers(load(reads, extra), policy);
       expect(wantedObservers(load(reads, wanted), policy)).toBe(wanted);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   compareStamps,
@@ -25,8 +25,8 @@ function plain(state: ReplicatedValue | undefined): object {
 describe.each(conflictPolicies)("under %s", (conflict) => {
   const rule = { conflict, priority: ["r2", "r0"] };
 
-  test("merging is commutative, associative and idempotent", () => {
-    fc.assert(
+  test("merging is commutative, associative and idempotent", async () => {
+    await fc.assert(
       fc.property(history, (one) => {
         const [a, b, c] = statesOf(play(rule, one));
         if (a === undefined || b === undefined) return;
@@ -42,8 +42,8 @@ describe.each(conflictPolicies)("under %s", (conflict) => {
     );
   });
 
-  test("regions that have heard of each other in any order hold the same", () => {
-    fc.assert(
+  test("regions that have heard of each other in any order hold the same", async () => {
+    await fc.assert(
       fc.property(history, (one) => {
         const regions = play(rule, one);
         const states = regions.map(({ state }) => state);
@@ -65,9 +65,9 @@ describe.each(conflictPolicies)("under %s", (conflict) => {
 
 test.each(conflictPolicies)(
   "readers see what %s makes of all writes, by its definition",
-  (conflict) => {
+  async (conflict) => {
     const rule = { conflict, priority: ["r2", "r0"] };
-    fc.assert(
+    await fc.assert(
       fc.property(history, (one) => {
         for (const region of playModelled(rule, one)) {
           const shown = region.isThere ? region.text : undefined;
@@ -79,8 +79,8 @@ test.each(conflictPolicies)(
   },
 );
 
-test("a counter is the sum of all that was added, whichever region was away", () => {
-  fc.assert(
+test("a counter is the sum of all that was added, whichever region was away", async () => {
+  await fc.assert(
     fc.property(history, (one) => {
       const steps = one.steps.filter(({ kind }) => kind !== "delete");
       const regions = play({ conflict: "counter" }, { ...one, steps });
@@ -107,8 +107,8 @@ test("a deletion of a counter takes away what it has seen, and nothing else", ()
   expect([a.text, b.text, a.isThere]).toEqual(["2", "2", true]);
 });
 
-test("the policies choose among what was written at the same time, and only there", () => {
-  fc.assert(
+test("the policies choose among what was written at the same time, and only there", async () => {
+  await fc.assert(
     fc.property(history, (one) => {
       const regions = play({ conflict: "siblings" }, one);
       const [first] = regions;
@@ -171,8 +171,8 @@ test("a field that gets a value back which had lost counts as written then", () 
   expect(a.text).toBe('{"milk":1}');
 });
 
-test("a state that arrives late or again changes nothing", () => {
-  fc.assert(
+test("a state that arrives late or again changes nothing", async () => {
+  await fc.assert(
     fc.property(history, fc.constantFrom(...conflictPolicies), (one, conflict) => {
       const regions = play({ conflict }, one);
       const earlier = play({ conflict }, { ...one, steps: one.steps.slice(0, -10) });

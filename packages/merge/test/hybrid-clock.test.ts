@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   compareStamps,
@@ -23,8 +23,8 @@ const event = fc.oneof(
   fc.record({ kind: fc.constant("observe" as const), wallMs: ms, seen: time }),
 );
 
-test("each tick is later than all before it, whatever the wall clock does", () => {
-  fc.assert(
+test("each tick is later than all before it, whatever the wall clock does", async () => {
+  await fc.assert(
     fc.property(time, fc.array(event), (start, events) => {
       let clock = start;
       for (const { wallMs, ...rest } of events) {
@@ -37,8 +37,8 @@ test("each tick is later than all before it, whatever the wall clock does", () =
   );
 });
 
-test("a tick is the wall clock as long as that goes forward", () => {
-  fc.assert(
+test("a tick is the wall clock as long as that goes forward", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(), { minLength: 1 }), (times) => {
       let clock = hybridStart;
       for (const wallMs of times.map((at) => at + 1).toSorted((a, b) => a - b)) {
@@ -49,8 +49,8 @@ test("a tick is the wall clock as long as that goes forward", () => {
   );
 });
 
-test("an event after having seen another is later, if that one's clock can be right", () => {
-  fc.assert(
+test("an event after having seen another is later, if that one's clock can be right", async () => {
+  await fc.assert(
     fc.property(time, time, ms, ms, (clock, seen, wallMs, laterMs) => {
       fc.pre(seen.ms <= wallMs + driftMaxMs);
       expect(compareTimes(tick(observe(clock, seen, wallMs), laterMs), seen)).toBeGreaterThan(0);
@@ -66,8 +66,8 @@ test("a clock too far ahead is not followed, exactly from the bound on", () => {
   expect(observe(clock, { ms: 3_600_000, counter: 0 }, 1_000)).toBe(clock);
 });
 
-test("a clock is never carried further than the bound beyond its own wall clock", () => {
-  fc.assert(
+test("a clock is never carried further than the bound beyond its own wall clock", async () => {
+  await fc.assert(
     fc.property(fc.array(event), (events) => {
       let clock = hybridStart;
       let highestMs = 0;
@@ -80,8 +80,8 @@ test("a clock is never carried further than the bound beyond its own wall clock"
   );
 });
 
-test("stamps are ordered totally, by time before region, alike for everybody", () => {
-  fc.assert(
+test("stamps are ordered totally, by time before region, alike for everybody", async () => {
+  await fc.assert(
     fc.property(stamp, stamp, stamp, (a, b, c) => {
       expect(Math.sign(compareStamps(a, b))).toBe(0 - Math.sign(compareStamps(b, a)));
       const isSame = a.ms === b.ms && a.counter === b.counter && a.region === b.region;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compareVectors, mergeVectors, type VersionVector } from "../src/index.ts";
 
@@ -28,8 +28,8 @@ test.each([
   expect(compareVectors(of(a), of(b))).toBe(order);
 });
 
-test("the order of two vectors is that of what they include, whatever they leave out", () => {
-  fc.assert(
+test("the order of two vectors is that of what they include, whatever they leave out", async () => {
+  await fc.assert(
     fc.property(vector, vector, (a, b) => {
       const [ahead, behind] = [includes(a, b), includes(b, a)];
       const either = ahead ? "after" : behind ? "before" : "concurrent";
@@ -39,8 +39,8 @@ test("the order of two vectors is that of what they include, whatever they leave
   );
 });
 
-test("merging is commutative, associative and idempotent", () => {
-  fc.assert(
+test("merging is commutative, associative and idempotent", async () => {
+  await fc.assert(
     fc.property(vector, vector, vector, (a, b, c) => {
       const same = (left: VersionVector, right: VersionVector): string =>
         compareVectors(left, right);
@@ -56,8 +56,8 @@ test("merging is commutative, associative and idempotent", () => {
   );
 });
 
-test("merging gives the least vector that includes both, and changes neither", () => {
-  fc.assert(
+test("merging gives the least vector that includes both, and changes neither", async () => {
+  await fc.assert(
     fc.property(vector, vector, vector, (a, b, other) => {
       const [before, beside] = [new Map(a), new Map(b)];
       const merged = mergeVectors(a, b);

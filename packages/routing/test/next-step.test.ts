@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Attempt, nextStep, type Trail } from "../src/index.ts";
 
@@ -59,13 +59,13 @@ test.each([moving, naming("eu")])("no step follows a caller's end: %j", (refusal
   expect(late).toEqual({ kind: "fail", reason: "deadline" });
 });
 
-test("whatever clusters answer, none is asked twice without a wait, and the call ends", () => {
+test("whatever clusters answer, none is asked twice without a wait, and the call ends", async () => {
   const refusal = fc.record({
     hint: fc.constantFrom("", "moon", ...clusters),
     retryAfterMs: fc.constantFrom(0, 50),
   });
-  fc.assert(
-    fc.property(fc.infiniteStream(refusal), (refusals) => {
+  await fc.assert(
+    fc.property(fc.iterator(refusal, { minLength: Infinity }), (refusals) => {
       let asked = ["us"];
       let trail: Trail | undefined;
       let nowMs = 0;

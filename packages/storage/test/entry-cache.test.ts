@@ -1,5 +1,5 @@
 import type { Entry } from "@meridian/consensus";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EntryCache } from "../src/log/entry-cache.ts";
 import { kinds } from "../src/log/record.ts";
@@ -61,7 +61,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ keep: fc.nat(12) }) },
 );
 
-test("the cache has the same entries, whatever buffers they are slices of", () => {
+test("the cache has the same entries, whatever buffers they are slices of", async () => {
   const bytesMax = 2001;
   const property = fc.property(fc.array(step, { minLength: 40, maxLength: 120 }), (steps) => {
     const cache = new EntryCache(bytesMax);
@@ -102,5 +102,5 @@ test("the cache has the same entries, whatever buffers they are slices of", () =
     // An entry that was read does not change when the cache uses its memory again.
     for (const [got, expected] of read) expect(plain(got!)).toEqual(plain(expected));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

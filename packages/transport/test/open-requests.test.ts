@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { OpenRequests } from "../src/streams/open-requests.ts";
 
@@ -10,11 +10,11 @@ interface Numbered {
 
 const request = (number: number): Numbered => ({ number });
 
-test("open requests are found by their numbers, whatever came and went before", () => {
+test("open requests are found by their numbers, whatever came and went before", async () => {
   // Numbers that differ by a power of two, including those above 32 bits, collide in a slot.
   const numbers = fc.nat(60).map((n) => (n % 3 === 0 ? n * 2 ** 31 : n));
   const steps = fc.array(fc.tuple(fc.constantFrom("set", "delete"), numbers), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (taken) => {
       const model = new Map<number, Numbered>();
       const open = new OpenRequests<Numbered>();

@@ -1,7 +1,7 @@
 import type { Configuration, Entry, Message } from "@meridian/consensus";
 import { deflateSync } from "node:zlib";
 import { PackedEntries, PeerFrame as Codec, RaftMessageType } from "@meridian/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EntryPacker } from "../src/peers/entry-packer.ts";
 import { encodeEntries, peerFrameFromWire, peerFrameToWire } from "../src/peers/peer-codec.ts";
@@ -169,8 +169,8 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
 });
 
 describe("a frame of a peer", () => {
-  test("survives encoding and decoding", () => {
-    fc.assert(
+  test("survives encoding and decoding", async () => {
+    await fc.assert(
       fc.property(frame, (sent) => {
         const encoded = Codec.encode(peerFrameToWire(sent));
         expect(peerFrameFromWire(Codec.decode(encoded))).toEqual(sent);
@@ -179,8 +179,8 @@ describe("a frame of a peer", () => {
     );
   });
 
-  test("is never longer than its estimate", () => {
-    fc.assert(
+  test("is never longer than its estimate", async () => {
+    await fc.assert(
       fc.property(frame, (sent) => {
         const encoded = Codec.encode(peerFrameToWire(sent));
         expect(encoded.byteLength).toBeLessThanOrEqual(peerFrameBytes(sent));
@@ -189,8 +189,8 @@ describe("a frame of a peer", () => {
     );
   });
 
-  test("is split without losing or reordering anything", () => {
-    fc.assert(
+  test("is split without losing or reordering anything", async () => {
+    await fc.assert(
       fc.property(frame, fc.integer({ min: 600, max: 4000 }), (sent, bytesMax) => {
         const parts = splitPeerFrame(sent, bytesMax);
         expect(parts.flatMap(({ messages }) => messages)).toEqual(sent.messages);

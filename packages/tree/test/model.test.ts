@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Applied, NodeOperation, Operation, PartResult } from "../src/index.ts";
 import { bytes, text } from "./support/bytes.ts";
@@ -52,8 +52,8 @@ const command = fc.record({
   restart: fc.integer({ min: 0, max: 9 }).map((chance) => chance === 0),
 });
 
-test("the tree answers any commands as the plain rules do", () => {
-  fc.assert(
+test("the tree answers any commands as the plain rules do", async () => {
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 60 }), (commands) => {
       const cluster = new Cluster("global");
       const twin = new Twin("/global");
@@ -73,8 +73,8 @@ test("the tree answers any commands as the plain rules do", () => {
   );
 });
 
-test("a naive follower of the changes builds the same tree", () => {
-  fc.assert(
+test("a naive follower of the changes builds the same tree", async () => {
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 60 }), (commands) => {
       const cluster = new Cluster("global");
       const followed = new Map<string, string | undefined>([["/global", ""]]);
@@ -98,9 +98,9 @@ test("a naive follower of the changes builds the same tree", () => {
   );
 });
 
-test("a digest that is finished later is that of its beginning, whatever was applied since", () => {
+test("a digest that is finished later is that of its beginning, whatever was applied since", async () => {
   const commands = fc.array(operation, { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(commands, { maxLength: 4 }), fc.nat(12), (batches, renewed) => {
       const [cluster, twin] = [new Cluster("global"), new Cluster("global")];
       const begun = batches.map((batch) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { isWithin, joinPath, nameOf, parentOf, validatePath } from "../src/index.ts";
@@ -116,12 +116,12 @@ const component = fc
   .filter((name) => validatePath(`/${name}`) === undefined && !name.includes("/"));
 const anyPath = fc.array(component, { maxLength: 5 }).map((parts) => `/${parts.join("/")}`);
 
-test("a path is valid exactly if it follows the rules, for any text", () => {
+test("a path is valid exactly if it follows the rules, for any text", async () => {
   const unit = fc.oneof(
     fc.constantFrom("/", ".", "a", "\u0000", "\ud800", "\udfff", "é", "𝒳", "\ufffd"),
     fc.string({ unit: "binary", maxLength: 2 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, { maxLength: 12 }), (units) => {
       const path = units.join("");
       expect(validatePath(path) === undefined).toBe(isValid(path));
@@ -130,8 +130,8 @@ test("a path is valid exactly if it follows the rules, for any text", () => {
   );
 });
 
-test("parent, name and join are consistent", () => {
-  fc.assert(
+test("parent, name and join are consistent", async () => {
+  await fc.assert(
     fc.property(anyPath, component, (path, name) => {
       const child = joinPath(path, name);
       expect(validatePath(child) === undefined || child.split("/").length > 6).toBe(true);
@@ -145,8 +145,8 @@ test("parent, name and join are consistent", () => {
   expect(parentOf("/")).toBe("/");
 });
 
-test("tree order puts each node before its subtree and siblings by code units", () => {
-  fc.assert(
+test("tree order puts each node before its subtree and siblings by code units", async () => {
+  await fc.assert(
     fc.property(fc.array(anyPath, { maxLength: 20 }), (paths) => {
       const byComponents = (a: string, b: string): number => {
         const [left, right] = [a.split("/"), b.split("/")];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type Applied,
@@ -409,11 +409,11 @@ test("a large subtree is counted in portions, and its quota applies afterwards",
   expect(codeOf(tree.create("/global/a/more"))).toBe("QUOTA_EXCEEDED");
 });
 
-test("a portion counts a bounded number of nodes, whatever happens between two", () => {
+test("a portion counts a bounded number of nodes, whatever happens between two", async () => {
   const name = fc.constantFrom("a", "b", "c", "d");
   const path = fc.array(name, { minLength: 1, maxLength: 3 }).map((names) => `/${names.join("/")}`);
   const act = fc.record({ path, grows: fc.boolean(), portion: fc.integer({ min: 0, max: 3 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 80 }), path, (acts, at) => {
       const nodes = new NodeStore();
       nodes.insert(Znode.blank("/"));

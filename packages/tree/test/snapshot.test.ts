@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { parentOf, type SnapshotRecord, type Stat, Tree, type TreeSnapshot } from "../src/index.ts";
@@ -126,14 +126,14 @@ test("a snapshot shows its own index, whatever is written between its slices", (
   }
 });
 
-test("several readers beside any writes each see their own moment", () => {
+test("several readers beside any writes each see their own moment", async () => {
   const step = fc.record({
     kind: fc.constantFrom("create", "set", "delete", "read", "start", "abandon"),
     path: fc
       .array(fc.constantFrom("a", "b", "c"), { minLength: 1, maxLength: 3 })
       .map((parts) => `/global/${parts.join("/")}`),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const tree = new Cluster("global");
       for (let at = 0; at < 3; at += 1) tree.create(`/global/${"abc"[at]}`);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseZones, ZoneTable, zonesHandedOver, zonesPath } from "../src/index.ts";
 import { bytes } from "./support/bytes.ts";
@@ -48,7 +48,7 @@ test("a path under a template belongs to the region that it names", () => {
   ]);
 });
 
-test("the owner of a path does not depend on earlier lookups", () => {
+test("the owner of a path does not depend on earlier lookups", async () => {
   const table: ZoneDraft[] = [
     { prefix: "/a", consistency: "strict" },
     { prefix: "/a/b", consistency: "regional", home: "eu" },
@@ -58,7 +58,7 @@ test("the owner of a path does not depend on earlier lookups", () => {
   const name = fc.constantFrom("a", "b", "c");
   const path = fc.array(name, { minLength: 1, maxLength: 5 }).map((names) => `/${names.join("/")}`);
   const paths = fc.array(path, { minLength: 2, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(paths, (asked) => {
       expect(ownersIn(table, ...asked)).toEqual(asked.flatMap((one) => ownersIn(table, one)));
     }),

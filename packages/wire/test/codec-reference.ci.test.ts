@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { describe, expect, test } from "vitest";
 import * as wire from "../src/index.ts";
@@ -20,9 +20,9 @@ describe("an implementation that works from the proto files", () => {
     expect(codecs.length).toBeGreaterThan(80);
   });
 
-  test.each(codecs)("reads and writes $name as the generated codec does", (codec) => {
+  test.each(codecs)("reads and writes $name as the generated codec does", async (codec) => {
     const type = root.lookupType(`meridian.v1.${codec.name}`);
-    fc.assert(
+    await fc.assert(
       fc.property(messageOf(type), (message) => {
         const bytes = codec.encode(message);
         const reference = type.toObject(type.decode(bytes), PLAIN);
@@ -38,8 +38,8 @@ describe("an implementation that works from the proto files", () => {
 test.each([
   { codec: wire.ClientFrame, fill: wire.fillClientFrame },
   { codec: wire.ServerFrame, fill: wire.fillServerFrame },
-])("filling a $codec.name gives what encoding and decoding give", ({ codec, fill }) => {
-  fc.assert(
+])("filling a $codec.name gives what encoding and decoding give", async ({ codec, fill }) => {
+  await fc.assert(
     fc.property(messageOf(root.lookupType(`meridian.v1.${codec.name}`)), (message) => {
       expect(dense(fill(message))).toEqual(dense(codec.decode(codec.encode(message))));
     }),
@@ -56,8 +56,8 @@ test("filling copies no value, and refuses the numbers that encoding refuses", (
   }
 });
 
-test("any bytes are read or refused, without any other error", () => {
-  fc.assert(
+test("any bytes are read or refused, without any other error", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(...codecs), (bytes, codec) => {
       expect(refusal(codec, bytes)).toSatisfy(
         (error) => error === undefined || error instanceof wire.WireError,

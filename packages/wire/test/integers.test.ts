@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Forward, SetData, Unwatch, WireError } from "../src/index.ts";
 
@@ -22,8 +22,8 @@ describe("64-bit integers", () => {
     },
   );
 
-  test("every safe integer survives", () => {
-    fc.assert(
+  test("every safe integer survives", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (watch) => {
         expect(Unwatch.decode(Unwatch.encode({ watch }))).toEqual({ watch });
       }),

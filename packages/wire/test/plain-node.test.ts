@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import * as wire from "../src/index.ts";
 
@@ -71,8 +71,8 @@ const nodes = fc.record({
   nextSequence: number,
 });
 
-test("a plain node is read as the codec reads it", () => {
-  fc.assert(
+test("a plain node is read as the codec reads it", async () => {
+  await fc.assert(
     fc.property(nodes, (node) => {
       const record = encoded(node);
       expect(read(record)).toEqual(decoded(record));
@@ -80,8 +80,8 @@ test("a plain node is read as the codec reads it", () => {
   );
 });
 
-test("a plain node is written as the codec writes it", () => {
-  fc.assert(
+test("a plain node is written as the codec writes it", async () => {
+  await fc.assert(
     fc.property(
       nodes,
       fc.nat(9),

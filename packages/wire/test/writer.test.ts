@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import protobuf from "protobufjs";
 import { describe, expect, test } from "vitest";
 import { type Encodable, EntryKind, type IPeerFrame, PeerFrame } from "../src/index.ts";
@@ -45,9 +45,9 @@ describe("the bytes are those of protobufjs", () => {
     ["sint32", fc.integer()],
     ["sint64", fc.maxSafeInteger()],
     ["double", fc.double({ noNaN: true })],
-  ] as const)("for %s", (type, numbers) => {
+  ] as const)("for %s", async (type, numbers) => {
     const tags = fc.integer({ min: 8, max: 2 ** 32 - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(tags, numbers, (tag, value) => {
         const writer = new Writer();
         writer[type](tag, value);
@@ -57,11 +57,11 @@ describe("the bytes are those of protobufjs", () => {
     );
   });
 
-  test("for strings and bytes of any length, at any depth", () => {
+  test("for strings and bytes of any length, at any depth", async () => {
     const nearPowers = fc.tuple(fc.nat(21), fc.nat(12)).map(([bits, less]) => 2 ** bits - less);
     const level = fc.tuple(fc.string({ unit: "binary", maxLength: 60, size: "max" }), nearPowers);
     const writer = new Writer();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(level, { maxLength: 4 }), (levels) => {
         const reference = protobuf.Writer.create();
         const starts = levels.map(([text, length], depth) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   covers,
@@ -34,7 +34,7 @@ const below = (paths: string[]) =>
   paths.flatMap((it) => ["a", "b", "x", "y"].map((n) => `${it}/${n}`));
 const paths = [below([""]), below(below([""])), below(below(below([""])))].flat();
 
-test("the longest prefix wins, and then the one whose template comes last", () => {
+test("the longest prefix wins, and then the one whose template comes last", async () => {
   const rank = ({ prefix }: { prefix: string }) => {
     const parts = prefix.split("/");
     return parts.length * 10 + (parts.includes("{region}") ? parts.indexOf("{region}") : 9);
@@ -45,10 +45,10 @@ test("the longest prefix wins, and then the one whose template comes last", () =
       (path) => zoneOf(all, path) === ranked.find((it) => covers(it.prefix, path)),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-test("every path that leaves a cluster is in a range that this cluster must check", () => {
+test("every path that leaves a cluster is in a range that this cluster must check", async () => {
   const property = fc.property(zones, fc.nat(6), fc.nat(6), (all, from, to) => {
     const [old, now] = [tableOf(all.slice(from)), tableOf(all.slice(0, to))];
     const ranges = planChange(old, now, regions).filter((it) => it.condition === "unmoved");
@@ -62,7 +62,7 @@ test("every path that leaves a cluster is in a range that this cluster must chec
       });
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test("a change concerns its own range, and no zone beside or below it", () => {

@@ -1,5 +1,5 @@
 import { MeridianError } from "@meridian/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PositionMap } from "../../src/causality/position.ts";
 import {
@@ -15,8 +15,8 @@ const position = fc.record({
   index: fc.maxSafeNat(),
 });
 
-test("a token comes back as it was encoded", () => {
-  fc.assert(
+test("a token comes back as it was encoded", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(position, { selector: (each) => each.cluster }), (positions) => {
       const sorted = positions.toSorted((a, b) => (a.cluster < b.cluster ? -1 : 1));
       expect(decodeToken(encodeToken(positions))).toEqual(sorted);
@@ -24,8 +24,8 @@ test("a token comes back as it was encoded", () => {
   );
 });
 
-test("a string that is no token is refused, and never half read", () => {
-  fc.assert(
+test("a string that is no token is refused, and never half read", async () => {
+  await fc.assert(
     fc.property(fc.base64String({ maxLength: 40 }), (text) => {
       expect(tokenFault(text.replaceAll("=", ""))).toMatch(/^(none|BAD_ARGUMENTS)$/);
     }),
@@ -51,9 +51,9 @@ test("a token is url-safe and short", () => {
   expect(token.length).toBeLessThan(20);
 });
 
-test("positions only move forward, and to a newer incarnation whatever its index", () => {
+test("positions only move forward, and to a newer incarnation whatever its index", async () => {
   const move = fc.record({ incarnation: fc.nat(3), index: fc.nat(100) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(move), (moves) => {
       const map = new PositionMap();
       let scale = -1;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Outbox } from "../../src/connection/outbox.ts";
 import { PendingRequest } from "../../src/connection/pending-request.ts";
@@ -19,8 +19,8 @@ function pending(dataBytes = 0): PendingRequest {
 
 const event = fc.constantFrom("add", "send", "answer", "refuse", "retry", "rewind", "finish");
 
-test("whatever happens to links and answers, what is sent next is the oldest that is open", () => {
-  fc.assert(
+test("whatever happens to links and answers, what is sent next is the oldest that is open", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(event, fc.nat(20)), { minLength: 30, maxLength: 80 }),
       (events) => {

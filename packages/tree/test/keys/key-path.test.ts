@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { keyAt, pathOf, validatePath } from "../../src/index.ts";
@@ -40,7 +40,7 @@ test("long runs of odd bytes fit into a name, as `etcdctl check perf` has them",
   expect(keyAt(root, `${root}/%%r00004.`)).toBeUndefined();
 });
 
-test("every key has a path of its own, and comes back from it as it was", () => {
+test("every key has a path of its own, and comes back from it as it was", async () => {
   const part = fc.oneof(
     fc.constantFrom("", "a", ".", "..", "~", "%", "%%", "%41", "a-b", "é", "😀", "\ufffd"),
     fc.string({ unit: "binary", maxLength: 6 }),
@@ -49,7 +49,7 @@ test("every key has a path of its own, and comes back from it as it was", () => 
   const binary = fc.uint8Array({ minLength: 1, maxLength: 12 }).map(keyOf);
   const keys = fc.oneof(texts, binary).filter((one) => one !== "");
   for (const top of [root, "/"]) {
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (one) => {
         const path = pathOf(top, one);
         expect(validatePath(path)).toBeUndefined();

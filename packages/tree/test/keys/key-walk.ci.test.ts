@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   coverOf,
@@ -59,9 +59,9 @@ function walked(tree: Tree, root: string, range: KeyRange, max = Infinity): Key[
   return found;
 }
 
-test("keys come in the order of their bytes, whatever they consist of", () => {
+test("keys come in the order of their bytes, whatever they consist of", async () => {
   for (const root of ["/regions/us/etcd", "/keys"]) {
-    fc.assert(
+    await fc.assert(
       fc.property(keys, key, fc.option(key, { nil: undefined }), (held, from, to) => {
         const tree = treeOf(root, held);
         const expected = held
@@ -83,11 +83,11 @@ function write(tree: Tree, ...operations: ValueOperation[]): void {
 
 const everything = { from: "", to: undefined };
 
-test("the directory and the cover of a range hold its keys, and a clear takes just those", () => {
+test("the directory and the cover of a range hold its keys, and a clear takes just those", async () => {
   const root = "/keys";
   const prefixed = key.map((from) => ({ from, to: `${from}\xff` }));
   const any = fc.record({ from: key, to: fc.option(key, { nil: undefined }) });
-  fc.assert(
+  await fc.assert(
     fc.property(keys, fc.oneof(any, prefixed), (held, range) => {
       const inside = held.filter((one) => hasKey(range, one));
       const directory = directoryOf(root, range);
@@ -105,11 +105,11 @@ test("the directory and the cover of a range hold its keys, and a clear takes ju
   );
 });
 
-test("a large directory keeps its order while plain and binary keys come and go", () => {
+test("a large directory keeps its order while plain and binary keys come and go", async () => {
   const root = "/keys";
   const held = new Set(Array.from({ length: 100 }, (_, at) => `/${at}`));
   const tree = treeOf(root, [...held]);
-  for (const bytes of fc.sample(fc.uint8Array({ minLength: 1, maxLength: 2 }), {
+  for (const bytes of await fc.sample(fc.uint8Array({ minLength: 1, maxLength: 2 }), {
     numRuns: 200,
     seed: 1,
   })) {

@@ -1,5 +1,5 @@
 import { nextPlacements, parseZones, planChange, tableText, type ZoneTable } from "@meridian/zones";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Cluster, type ZoneDraft, zones } from "../support/cluster.ts";
 
@@ -45,7 +45,7 @@ const steps = <T extends string>(...kinds: T[]) =>
 
 test.each([{ consistency: "regional", home: "eu" }, { consistency: "eventual" }] as const)(
   "a $consistency range that is written while it is copied ends up equal to the original",
-  (zone) => {
+  async (zone) => {
     const during = steps("create", "set", "delete", "delete", "delete", "part", "part", "restart");
     const property = fc.property(
       steps("create", "create", "delete"),
@@ -70,7 +70,7 @@ test.each([{ consistency: "regional", home: "eu" }, { consistency: "eventual" }]
         expect(us.tree.copies.tornAt("/z", true)).toBeUndefined();
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   },
 );
 
@@ -86,7 +86,7 @@ test("the origin's other zones go on while a range is lacking", () => {
   ]);
 });
 
-test("a zone's running digest equals that of a fresh count", () => {
+test("a zone's running digest equals that of a fresh count", async () => {
   const property = fc.property(steps("create", "create", "set", "delete", "read"), (all) => {
     const { eu, admit } = admitted({ consistency: "regional", home: "eu" });
     admit();
@@ -101,7 +101,7 @@ test("a zone's running digest equals that of a fresh count", () => {
     eu.restart();
     expect(running).toEqual(eu.tree.zoneDigest("/z"));
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test("a region that joins an eventual zone asks the others about request ids", () => {
