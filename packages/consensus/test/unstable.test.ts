@@ -59,7 +59,7 @@ class Twin {
    * Checks that the log never overstates what is durable, and is exact once all writes are
    * reported.
    */
-  checkasync(): void {
+  check(): void {
     const different = this.#log.findIndex((term, at) => this.#disk[at] !== term);
     const durable = different < 0 ? this.#log.length : different;
     const claimed = this.real.offset - 1;
