@@ -17,7 +17,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   transport: ["consensus", "wire"],
   serving: ["consensus", "merge", "transport", "tree", "wire", "zones"],
   security: ["input", "transport"],
-  zoning: ["merge", "routing", "wire", "zones"],
+  zoning: ["routing", "wire", "zones"],
   client: ["merge", "routing", "transport", "wire", "zones", "zoning"],
   edge: ["serving", "transport", "tree", "wire"],
   control: ["merge", "serving", "transport", "tree", "wire", "zones"],

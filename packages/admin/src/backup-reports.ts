@@ -24,7 +24,6 @@ const deadlineMs = 12_000;
 
 /**
  * Tells a cluster how far a continuous backup can be restored. It makes one attempt.
- * @throws {MeridianError} UNSUPPORTED until the cluster's upgrade is finalized.
  */
 export async function reportBackup(
   access: BackupAccess,

@@ -31,11 +31,8 @@ test("a region to which no backup reports is a problem once another has one", ()
   });
 });
 
-test.each<[string, Record<string, Said>, Faults]>([
-  ["is silent", {}, { silent: ["c"] }],
-  ["cannot take reports yet", { c: { lacking: ["backup-reports"] } }, {}],
-])("the backups of a cluster that %s are unknown", (_, changes, faults) => {
-  const { backups, texts } = healthOf(changes, faults);
+test("the backups of a cluster that is silent are unknown", () => {
+  const { backups, texts } = healthOf({}, { silent: ["c"] });
   const states = backups?.zones.flatMap(({ cluster, state }) => (cluster === "c" ? state : []));
   expect([new Set(states), texts]).toEqual([new Set(["unknown"]), []]);
 });

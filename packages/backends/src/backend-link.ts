@@ -6,7 +6,6 @@ import {
   compactionIn,
   hasValueIn,
   isWithin,
-  lackingFor,
   tablesPath,
 } from "@meridian/tree";
 import type { Backend, BackendConnection } from "./backend.ts";
@@ -219,9 +218,6 @@ export class BackendLink {
     const { tree, member } = this.#context.regionLog;
     const { root, top } = this.backend;
     const { cluster: owner } = tree.ownership(root);
-    if (lackingFor({ kind: "values", operations: [] }, member.lacking()) !== undefined) {
-      throw new Error("some members of the region run an earlier release: upgrade them first");
-    }
     if (isWithin(top, tablesPath)) {
       throw new Error(`no backend can store ${tablesPath}: choose another root or prefix`);
     }

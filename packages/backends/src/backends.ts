@@ -71,10 +71,6 @@ export class Backends {
     if (hold !== "" && hold !== "hold" && hold !== "release") {
       throw new MeridianError("BAD_ARGUMENTS", `expected hold or release, found "${hold}"`);
     }
-    if (this.#regionLog.member.lacking().has("authorities")) {
-      const remedy = "upgrade all members of the region, then run `meridian fleet finalize`";
-      throw new MeridianError("UNSUPPORTED", `the primary backend cannot change yet: ${remedy}`);
-    }
     await root.ask(to === "" ? undefined : to, hold === "" ? undefined : hold === "hold");
     return { root: root.plan.name, backends: root.plan.backends.map(({ name }) => name) };
   }

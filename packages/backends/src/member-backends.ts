@@ -1,6 +1,6 @@
 import type { GroupMember } from "@meridian/replica";
 import { inStep, type Log } from "@meridian/serving";
-import type { AdminHandlers, TakenPosition } from "@meridian/transport";
+import type { AdminHandlers } from "@meridian/transport";
 import { areNested } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { RecordReader } from "./authority/authority-record.ts";
@@ -83,18 +83,6 @@ export class MemberBackends {
       this.#leading?.agesAt(nowMs) ??
       this.#plans.map(({ root }) => ({ path: root, index: 0, ageMs: Infinity }));
     replica.contact.freshness.noteBackends(place.cluster, ages, nowMs);
-  }
-
-  /**
-   * Positions reported for the backends. Members running earlier releases acknowledge a write only
-   * once they learn that a backend has it. A backend has every write that is in the log.
-   */
-  get taken(): readonly TakenPosition[] {
-    const { lacking, incarnation } = this.#member;
-    if (this.#plans.length === 0 || !lacking.has("authorities")) return [];
-    return (this.#options.backends ?? []).map((_, place) => {
-      return { cluster: `/backend/${place}`, incarnation, index: Number.MAX_SAFE_INTEGER };
-    });
   }
 
   readonly changeAuthority: NonNullable<AdminHandlers["changeAuthority"]> = (request) => {

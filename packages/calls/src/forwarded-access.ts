@@ -14,7 +14,6 @@ import {
   Response,
 } from "@meridian/wire";
 import type { PlatformAccess, Reading } from "@meridian/zoning";
-import { listChildren } from "./recipes/listing.ts";
 import { codeOf, cover, Forwarder, isUnavailable, type RouterLinks } from "./router/forwarder.ts";
 import { NodeView } from "./router/node-view.ts";
 import { levelNumbers } from "./router/operation.ts";
@@ -65,8 +64,9 @@ export function forwardedAccess(
         });
         return sentOnce;
       },
-      awaitTable: async (cluster, options) =>
-        (await ask(cluster, tableRead, options)).position.incarnation,
+      async awaitTable(cluster, options) {
+        await ask(cluster, tableRead, options);
+      },
       async followZones(options) {
         await ask(directory.region, tableRead, options).catch((error: unknown) => {
           if (!(error instanceof MeridianError)) throw error;
@@ -101,9 +101,8 @@ function askingAs(caller: Caller, forwarder: Forwarder, view: NodeView, { clock,
       const response = Response.decode(Response.encode(reply.response));
       if (response.error !== undefined) throw MeridianError.fromWire(response.error);
       cover(seen, reply);
-      const { incarnation = 0 } = reply.servedBy;
       const stream = retry.attempts > 0 || reply.isResent === true ? {} : sentOnce;
-      return { response, stream, position: { cluster, incarnation, index: response.index } };
+      return { response, stream };
     }
   };
 }
@@ -123,14 +122,6 @@ function treeBy(at: ReturnType<typeof askingAs>): PlatformAccess["client"] {
       const { data, stat } = (await read(path, { get: { path } }, options)).response.node ?? {};
       if (data !== undefined && stat !== undefined) return { data, stat };
       throw new MeridianError("CORRUPT", "the response contains no znode");
-    },
-    exists: async (path, options) => ({ receipt: await read(path, { exists: { path } }, options) }),
-    async children(path, options) {
-      const list = await listChildren((page) => read(path, page, options), {
-        path,
-        withData: true,
-      });
-      return { children: list.children.map(({ path: name, data }) => ({ name, data })) };
     },
     set: (path, text, { version, ...options }) =>
       at(path, { set: { path, data: Buffer.from(text), version } }, options),

@@ -46,7 +46,7 @@ export function accessOf({ client, router, runtime, topology }: RecipeContext): 
     },
     async awaitTable(cluster, options) {
       const asked = { ...reading(options), consistency: "eventual" } as const;
-      return (await router.askCluster(cluster, asked)).stream.welcome?.incarnation ?? 0;
+      await router.askCluster(cluster, asked);
     },
     async followZones({ deadlineMs, signal }) {
       try {

@@ -1,6 +1,6 @@
 export { AutoCompactor } from "./etcd/compaction/auto-compactor.ts";
 export { EtcdDoor } from "./etcd/door.ts";
-export { RelayHost } from "./etcd/relay/relay-host.ts";
+export { RelayHost } from "./etcd/forwarding/relay-host.ts";
 export { loadMethods as etcdMethods, type Method as EtcdMethod } from "./etcd/protocol/protocol.ts";
 export type { Visitor } from "./node/access.ts";
 export type { PlatformView } from "./node/clusters.ts";

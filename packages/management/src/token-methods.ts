@@ -3,7 +3,6 @@ import { type IssuedToken, parseIssuedTokens } from "@meridian/security/issued-t
 import { type Caller, isIdentityPart, type ManagementHandlers } from "@meridian/transport";
 import { tokensPath } from "@meridian/tree";
 import {
-  AdminService,
   blocked,
   type Encodable,
   type IIssuedToken,
@@ -14,8 +13,6 @@ import {
 import type { TreeContext } from "./admin-context.ts";
 import { requireAdmin } from "./admin-role.ts";
 import { CallerTree } from "./caller-tree.ts";
-import { outageOf } from "./cut-off.ts";
-import { askAs } from "./passed-call.ts";
 
 const tokensMax = 1_000;
 const groupsMax = 16;
@@ -36,7 +33,6 @@ export function tokenMethods(
     async issueToken(request, caller) {
       const tree = treeFor(caller, request.options);
       const { text, kept } = newToken(context, request);
-      await requireGuardedTable(context, tree, caller);
       await edit(tree, (known) => {
         if (known.some(({ name }) => name === kept.name)) {
           const message = `the bearer token ${kept.name} exists: revoke it, or use another name`;
@@ -51,8 +47,6 @@ export function tokenMethods(
     },
     async listTokens({ options }, caller) {
       const tree = treeFor(caller, options);
-      if (isOwner(context) && context.node.lacking?.has("issued-tokens") === true)
-        throw unfinalized();
       return { tokens: tokensIn(await readTable(tree, tokensPath, {})).map(viewOf) };
     },
     async revokeToken({ name, options }, caller) {
@@ -87,42 +81,6 @@ function newToken(
   return issuingKey.issue({ name, groups, createdMs, expiresMs }, randomBytes);
 }
 
-/**
- * Refuses unless every member of the table's owner keeps clients from writing the table. A member
- * of an earlier release would let a client put a revoked token back. Such a member does not serve
- * `ListTokens`, and the others refuse it until their upgrade is finalized.
- */
-async function requireGuardedTable(
-  context: TreeContext,
-  tree: CallerTree,
-  caller: Caller,
-): Promise<void> {
-  if (isOwner(context)) return;
-  const { cluster = "" } = context.node.tree.ownership(tokensPath);
-  const outage = outageOf(context, cluster);
-  if (outage !== undefined) throw outage;
-  const deadlineAtMs = context.clock.nowMs() + tree.stepMs;
-  const call = [AdminService.listTokens, {}] as const;
-  try {
-    await context.others.call(
-      cluster,
-      ({ address }, limits) => askAs(context, { cluster, address }, caller, call, limits),
-      { deadlineAtMs, signal: caller.signal, isRepeatable: true, isRead: true, isDirect: true },
-    );
-  } catch (error) {
-    throw error instanceof MeridianError && error.code === "UNSUPPORTED" ? unfinalized() : error;
-  }
-}
-
-function isOwner({ node: { tree, place } }: TreeContext): boolean {
-  return place.tier !== "edge" && tree.ownership(tokensPath).cluster === place.cluster;
-}
-
-function unfinalized(): MeridianError {
-  const message = "issued bearer tokens need a finalized upgrade: run `meridian fleet finalize`";
-  return new MeridianError("UNSUPPORTED", message);
-}
-
 /** Changes the table, and lets this node's mirror catch up, so that the change binds here first. */
 async function edit(
   tree: CallerTree,
@@ -134,7 +92,7 @@ async function edit(
   return written;
 }
 
-/** A client of an earlier release may have left other data at the path. No node accepts that. */
+/** Old data may have a client's own node at the path. No node accepts that. */
 function tokensIn(node: { readonly data: Uint8Array } | undefined): readonly IssuedToken[] {
   const table = node === undefined ? [] : parseIssuedTokens(node.data);
   return typeof table === "string" ? [] : table;

@@ -4,9 +4,9 @@ import type { Family } from "./family.ts";
 
 /** The metrics of a cluster's continuous backups. They need no running agent. */
 export function backupFamilies(status: Encodable<IStatusResponse>): readonly Family[] {
-  const { backups, role = "", lacking = [] } = status;
+  const { backups, role = "" } = status;
   const { reports = [], zones = [] } = backups ?? {};
-  const takesReports = !["edge", "witness"].includes(role) && !lacking.includes("backup-reports");
+  const takesReports = !["edge", "witness"].includes(role);
   return [
     {
       name: "meridian_backups",

@@ -258,10 +258,10 @@ export class RegionalMember {
    */
   #adoptStrictZones(): void {
     if (!this.#isPulling || this.#keeper !== globalCluster || this.#isAdopting) return;
-    const { replica, tree, lacking } = this.member;
+    const { replica, tree } = this.member;
     const { place, topology, clock, log } = this.#options;
     const isAlone = topology.every(({ cluster }) => cluster === place.cluster);
-    if (!isAlone || tree.cursors().size > 0 || lacking.has("adoption")) return;
+    if (!isAlone || tree.cursors().size > 0) return;
     const { version, zones: strict } = tree.zones();
     const zones = Buffer.from(zonesAdopted({ zones: strict }, place.region));
     const command = { timeMs: Math.floor(clock.wallMs()), grow: { regions: [], zones, version } };
@@ -277,15 +277,13 @@ export class RegionalMember {
   #spreadTaken(): void {
     const { tree, replica } = this.member;
     const { taken: before } = replica.contact;
-    const backends = this.#backends.taken;
-    if (!tree.asksAcks && backends.length === 0) {
+    if (!tree.asksAcks) {
       if (before.length > 0) replica.contact.taken = [];
       return;
     }
     const others = [...this.#pullers].filter(([cluster]) => !tree.isGroup(cluster));
     const nowMs = this.#options.clock.nowMs();
-    const regions = tree.asksAcks ? this.#taken.look(this.member, others, nowMs) : [];
-    const taken = [...regions, ...backends];
+    const taken = this.#taken.look(this.member, others, nowMs);
     const isSame = taken.every(({ index, zonesSeen, zonesCompared }, at) => {
       return (
         index === before[at]?.index &&

@@ -3,20 +3,14 @@ import type { IRequest, IResponse, OperationOptions } from "@meridian/wire";
 
 /** The options of a read of the tree. */
 export interface Reading extends OperationOptions {
-  readonly consistency: "strict" | "regional";
+  readonly consistency: "strict";
 }
 
 /** The caller's operations on the tree, with the meaning that they have in the SDK. */
 export interface TreeAccess {
-  get(path: string, options: Reading): Promise<{ data: Uint8Array; stat: Stat }>;
-  exists(path: string, options: Reading): Promise<{ receipt: { position: Position } }>;
-  children(path: string, options: Reading & { withData: true }): Promise<{ children: Children }>;
+  get(path: string, options: Reading): Promise<{ data: Uint8Array; stat: { version: number } }>;
   set(path: string, data: string, options: OperationOptions & { version: number }): Promise<object>;
 }
-
-type Stat = Readonly<Record<"version" | "ephemeralOwner", number>>;
-type Position = Readonly<Record<"incarnation" | "index", number>>;
-type Children = readonly { readonly name: string; readonly data: Uint8Array | undefined }[];
 
 /** How a caller reaches the platform: by the SDK's sessions, or by a node's forwarded calls. */
 export interface PlatformAccess {
@@ -37,8 +31,8 @@ export interface PlatformAccess {
    * doubt merely because the owner was down all along. Returns the stream, if the read shows it.
    */
   reachOwner(options: OperationOptions): Promise<object | undefined>;
-  /** Waits until a cluster has the table that the caller last saw, and returns its incarnation. */
-  awaitTable(cluster: string, options: OperationOptions): Promise<number>;
+  /** Waits until a cluster has the table that the caller last saw. */
+  awaitTable(cluster: string, options: OperationOptions): Promise<void>;
   /** Waits until the caller's region has applied a new zone table, unless it is cut off. */
   followZones(options: OperationOptions): Promise<void>;
 }

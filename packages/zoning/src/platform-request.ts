@@ -1,5 +1,4 @@
 import {
-  hasCode,
   type IPlatformResult,
   type IRequest,
   isBarring,
@@ -53,16 +52,8 @@ export async function askPlatform(
   work: Work,
   options: OperationOptions,
 ): Promise<Partial<IPlatformResult> & { readonly stream: object }> {
-  try {
-    const { response, stream } = await context.askOwner(work, options);
-    return { ...response.platform, stream };
-  } catch (cause) {
-    // Servers that run an older release do not recognize the request, and expect a path.
-    if (!hasCode(cause, "BAD_PATH")) throw cause;
-    const message =
-      "the servers run an earlier release: upgrade them, or use that release's client";
-    throw new MeridianError("UNSUPPORTED", message, { cause });
-  }
+  const { response, stream } = await context.askOwner(work, options);
+  return { ...response.platform, stream };
 }
 
 /**

@@ -23,7 +23,6 @@ import {
 import type { PlatformAccess } from "./access.ts";
 import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
-import { tokenWarnings, writeChange } from "./earlier/owner-change.ts";
 import { awaitChange } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -34,11 +33,13 @@ import {
   moveLost,
   planMove,
 } from "./zone-move.ts";
-import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
+import { readZones, type ZoneFile } from "./zone-file.ts";
 import { changedRanges, measuredRanges } from "./zone-ranges.ts";
 import { checkResidency, holdersOf } from "./zone-residency.ts";
-import { surveyed } from "./earlier/zone-survey.ts";
 import type { ZonePlan } from "./zone-plan.ts";
+
+/** Maximum number of attempts when another client writes the table concurrently. */
+const attemptsMax = 16;
 
 /**
  * Manages zones, which set the guarantees for each path. The zone table is stored in a strict zone,
@@ -76,11 +77,7 @@ export class Zones {
   ): Promise<ZonePlan> {
     return await this.#onLatest(options, async (file) => {
       const plan = this.#plan(file.zones, prefix, change);
-      if (await this.#isHandedOver(file, options))
-        return (await this.#firstStep(file, plan, options)).plan;
-      const found = await surveyed(this.#context, file.zones, plan, options);
-      const effects = [...found.effects, ...tokenWarnings(this.#context, { ...plan, file })];
-      return { ...(await this.#judged(file, found, options)), nodes: found.nodes, effects };
+      return (await this.#firstStep(file, plan, options)).plan;
     });
   }
 
@@ -179,14 +176,6 @@ export class Zones {
     const { client, directory } = this.#context;
     const { zones, version } = file;
     const { prefix, after } = plan;
-    const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
-    if (!(await this.#isHandedOver(file, options))) {
-      const check = () => surveyed(this.#context, zones, plan, options).then(refuseMisfits);
-      const checked = await check();
-      const change = { file, prefix, after, check, approve };
-      const warnings = await writeChange(this.#context, change, options);
-      return { ...checked, effects: [...checked.effects, ...warnings] };
-    }
     const next = zonesWith(zones, prefix, after);
     // Only a dry run tells how many nodes were checked.
     const isChecked = changedRanges(zones, next, directory.regions).some(
@@ -213,11 +202,6 @@ export class Zones {
     if (plan.misfits.length === 0 || entry === undefined) return { plan, entry: desired.after };
     const { misfits } = await this.#judged(file, { ...desired, after: entry }, options);
     return { plan: { ...plan, misfits }, entry };
-  }
-
-  /** Whether the servers carry out changes themselves, as they do once an upgrade is finalized. */
-  async #isHandedOver({ zones, isPlaced }: ZoneFile, options: OperationOptions): Promise<boolean> {
-    return isPlaced || (await this.#fitOf("/", JSON.stringify(zones), options)).handsOver === true;
   }
 
   /** Runs `work` on the table, and again if it fails with BAD_VERSION. */
@@ -274,16 +258,8 @@ export class Zones {
   ): Promise<ZonePlan> {
     const { client, directory } = this.#context;
     const next = zonesWith(zones, plan.prefix, plan.after);
-    const isRefused = plan.misfits.length > 0;
-    const { misfits = [], sizes = [] } = await this.#fitOf(
-      plan.prefix,
-      JSON.stringify(next),
-      options,
-    ).catch((error: unknown): Partial<IZoneFit> => {
-      // The plan already says why the servers refuse. Only the sizes are missing.
-      if (isRefused && error instanceof MeridianError) return {};
-      throw error;
-    });
+    const table = JSON.stringify(next);
+    const { misfits = [], sizes = [] } = await this.#fitOf(plan.prefix, table, options);
     if (misfits.length > 0 && (await readZones(client, options)).version !== version) {
       throw new MeridianError("BAD_VERSION", `${zonesPath} has changed`);
     }
@@ -294,7 +270,7 @@ export class Zones {
     );
     const nodes = checked.reduce((sum, { size }) => sum + (size?.nodes ?? 0), 0);
     const ranges = measuredRanges(changed, sizes);
-    return { ...plan, nodes, misfits: isRefused ? plan.misfits : misfits, ranges };
+    return { ...plan, nodes, misfits, ranges };
   }
 
   /**
@@ -311,8 +287,6 @@ export class Zones {
       const { response } = await this.#context.askOwner({ fitZones }, options);
       return response.zoneFit ?? {};
     } catch (error) {
-      // Servers that run an older release do not recognize the request, and expect a path.
-      if (hasCode(error, "BAD_PATH")) return {};
       throw aboutZone(prefix, error);
     }
   }

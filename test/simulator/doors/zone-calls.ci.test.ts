@@ -3,7 +3,7 @@ import { forwardedAccess } from "@meridian/calls";
 import type { GroupMemberOptions } from "@meridian/replica";
 import { type GroupPlan, Scene } from "@meridian/replica/harness";
 import { Zones } from "@meridian/zoning";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { DoorNode } from "./door-node.ts";
 import { execute } from "./znode-work.ts";
 
@@ -64,19 +64,6 @@ test("the calling node has the new zone table when it answers", async () => {
   scene.link([europe.member.place.node], others, { delayMs: 80 });
   await done((await zonesAt(europe)).put("/z", { consistency: "eventual" }));
   expect(europe.member.tree.ownership("/z").zone.prefix).toBe("/z");
-});
-
-test("until an upgrade is finalized, the node checks the data and hands paths over", async () => {
-  const { nodes, east, europe, done, zonesAt } = await platform();
-  for (const { member } of nodes)
-    vi.spyOn(member, "lacking", "get").mockReturnValue(new Set(["handovers"]));
-  const zones = await zonesAt(europe);
-  await done(zones.put("/z", { consistency: "regional", home: "europe" }));
-  const { effects } = await done(zones.put("/z", { home: "east" }));
-  expect(effects.join()).not.toContain("fencing tokens");
-  await done(execute(east, { create: { path: "/z/a" } }));
-  const { nodes: count, misfits } = await done(zones.plan("/z", { home: "europe" }));
-  expect([count, misfits.map(({ path }) => path)]).toEqual([1, ["/z/a"]]);
 });
 
 test("a cut-off node refuses a move within seconds, and does not call it unknown", async () => {

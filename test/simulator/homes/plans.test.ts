@@ -1,6 +1,6 @@
 /** The servers judge each step of the zone table with the planner, and a dry run shows it. */
-import { type Ability, zonesPath } from "@meridian/tree";
-import { expect, test, vi } from "vitest";
+import { zonesPath } from "@meridian/tree";
+import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
 
 async function staged() {
@@ -63,42 +63,6 @@ test("a multi writes the table with no other node", async () => {
   const both = client.multi([table, { kind: "create", path: "/global/a" }]);
   await expect(done(both)).rejects.toThrow("write /global/a separately");
   await done(client.multi([table, { kind: "check", path: "/global" }]));
-});
-
-/** A platform whose upgrade from a release without some abilities is not finalized. */
-async function upgrading(...lacking: readonly Ability[]) {
-  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
-  await stage.start();
-  for (const name of ["global", "apac", "eu-west", "us-west"])
-    vi.spyOn(stage.group(name).leader!, "lacking", "get").mockReturnValue(new Set(lacking));
-  return { stage, client: stage.client("us-west").client, done: stage.done.bind(stage) };
-}
-
-test.each([
-  [[], /^$/],
-  [["handovers"], /^Later fencing tokens in/],
-  [["handovers", "groups"], /^Writes to .* were not paused.*Later fencing tokens in/],
-] as const)("a change says which promises it cannot keep without %j", async (lacking, said) => {
-  const { client, done } = await upgrading(...lacking);
-  const { effects } = await done(client.zones.put("/regions/apac/a", { home: "eu-west" }));
-  expect(effects.filter((it) => it.includes("finalize")).join()).toMatch(said);
-});
-
-test("no zone with acks is taken from a home that may ignore the seal", async () => {
-  const { stage, client, done } = await upgrading("handovers", "groups");
-  await done(client.zones.put("/z", { consistency: "regional", home: "apac", acks: 1 }));
-  await done(client.create("/z/a"));
-  stage.cut("apac", true);
-  await expect(done(client.zones.moveLost("/z"))).rejects.toThrow("a release before 0.3.0");
-  await done(client.zones.put("/z", { acks: "async" }));
-  await done(client.zones.moveLost("/z"));
-});
-
-test("no user moves while versions would begin again", async () => {
-  const { client, done } = await upgrading("version-start");
-  const users = client.homes("/global/users");
-  await done(users.create("ada"));
-  await expect(done(users.move("ada", "apac"))).rejects.toThrow("fleet finalize");
 });
 
 test("the dry run of a move to a silent region fails, as the move does", async () => {

@@ -3,8 +3,8 @@ import { AutoCompactor } from "@meridian/doors";
 import { nodeOf } from "@meridian/doors/harness";
 import type { Part } from "@meridian/replica/harness";
 import { silentLog } from "@meridian/serving";
-import { compactionAgeMark, storeMark, storesPath } from "@meridian/tree";
-import { expect, test, vi } from "vitest";
+import { compactionAgeMark, storeMark } from "@meridian/tree";
+import { expect, test } from "vitest";
 import { a, b } from "../zones/staged.ts";
 import { storeStage, withDoors } from "./store-stage.ts";
 
@@ -35,21 +35,6 @@ test("a new etcd store keeps an hour, and a removed one returns with its own set
   await expect(set("zk", keeping(5_000))).rejects.toThrow("only an etcd store");
   await expect(set("s", keeping(999))).rejects.toThrow("at least 1 s");
   await expect(set("s", keeping(5_000, 5))).rejects.toThrow("either a time or a number");
-});
-
-test("in an unfinalized upgrade, the setting is refused, and new stores lack it", async () => {
-  const { stage, create, set, list, treeOf } = await storeStage();
-  const lacking = vi.spyOn(stage.group("global").leader!, "lacking", "get");
-  lacking.mockReturnValue(new Set(["store-settings"]));
-  expect(await create("s")).toMatchObject(off);
-  expect(await create("never", keeping(0))).toMatchObject(off);
-  expect(await set("s", keeping(0))).toMatchObject(off);
-  await expect(set("s", keeping(5_000))).rejects.toThrow("meridian fleet finalize");
-  await expect(create("t", keeping(5_000))).rejects.toMatchObject({ code: "UNSUPPORTED" });
-  expect(Buffer.from(treeOf("global").get(storesPath)!.data).toString()).not.toMatch(/compaction/i);
-  lacking.mockRestore();
-  expect(await list()).toMatchObject([off, off]);
-  expect(await set("s", keeping(5_000))).toMatchObject(keeping(5_000));
 });
 
 test("compaction goes on after a move and a restore, with no age from before", async () => {

@@ -4,7 +4,7 @@ import type { Meridian } from "@meridian/client";
 import { refuseProtectedTarget } from "@meridian/migrate/restore";
 import { storesPath } from "@meridian/tree";
 import { type IStore, MeridianError } from "@meridian/wire";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { a } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
 
@@ -119,12 +119,4 @@ test("a plain store is never private, and a private one never returns as plain",
   expect(await create("s", { allow: ["web"] })).toMatchObject({ plainText: false });
   await remove("s", false);
   await expect(create("s", { plainText: true })).rejects.toThrow("both --plain-text and --allow");
-});
-
-test("neither setting is taken while a member might ignore it", async () => {
-  const { stage, set } = await withStore({});
-  const leader = await stage.group("global").led();
-  vi.spyOn(leader, "lacking", "get").mockReturnValue(new Set(["store-settings"]));
-  for (const setting of [{ plainText: true }, { deletionProtection: true }])
-    await expect(set("s", setting)).rejects.toMatchObject({ code: "UNSUPPORTED" });
 });

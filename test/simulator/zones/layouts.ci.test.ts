@@ -1,5 +1,5 @@
 /** Counters, sets and maps keep every acknowledged update while their zone changes its layout. */
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { homeIn } from "./policy.ts";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -31,15 +31,8 @@ test.each(changes)("%s: an idle client reads and updates the values", async (_, 
   expect(await done(at(c).replicatedSet("/z/set").values())).toEqual(["new"]);
 });
 
-const overlaps = [
-  ...changes.map((change) => [...change, []] as const),
-  ...changes.map(([name, ...zones]) => [`${name}, in an upgrade`, ...zones, ["layouts"]] as const),
-];
-
-test.each(overlaps)("%s: an overlapping update counts", async (_, before, after, lacking) => {
+test.each(changes)("%s: an overlapping update counts", async (_, before, after) => {
   const { stage, client, at, done, run } = await staged(before);
-  for (const cluster of ["global", a, b, c])
-    vi.spyOn(await stage.group(cluster).led(), "lacking", "get").mockReturnValue(new Set(lacking));
   const writer = stage.client(b);
   const servers = ["global", a, b, c].flatMap((name) => stage.group(name).names);
   // An update's write arrives well after its read, and before the news of the change.

@@ -29,9 +29,7 @@ export function platformBackups(fleet: FleetStatus): IBackupStatus | undefined {
   const zones = clusters.flatMap(({ name: cluster, status }): readonly IZoneBackup[] => {
     if (status?.backups !== undefined) return status.backups.zones;
     const own = backupCoverage({ ...unreported, cluster });
-    // A cluster that cannot take reports yet may have a backup all the same.
-    const isKnown = status !== undefined && !status.lacking.includes("backup-reports");
-    return isKnown ? own : own.map((zone) => ({ ...zone, state: "unknown" }));
+    return status !== undefined ? own : own.map((zone) => ({ ...zone, state: "unknown" }));
   });
   return { reports, zones };
 }

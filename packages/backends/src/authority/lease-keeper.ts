@@ -102,7 +102,7 @@ export class LeaseKeeper {
    */
   recordRenewal(link: BackendLink, epoch: number): readonly Session[] {
     const log = this.#log;
-    const { clock, lacking } = log.member;
+    const { clock } = log.member;
     const { renewedAtMs } = link.health;
     if (renewedAtMs === undefined || renewedAtMs - this.#recordedAtMs < recordMs) return [];
     const sessions = this.#leased(link);
@@ -116,7 +116,7 @@ export class LeaseKeeper {
       isNewEpoch: false,
     } as const;
     // Without this entry, a later leader overestimates the leases' age, which is safe.
-    if (!lacking().has("authorities")) log.member.propose([log.encode(log.commandOf(operation))]);
+    log.member.propose([log.encode(log.commandOf(operation))]);
     return sessions.filter(({ timeoutMs }) => timeoutMs > link.backend.leaseMs(timeoutMs));
   }
 

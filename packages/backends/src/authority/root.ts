@@ -235,11 +235,9 @@ export class Root implements LinkedRoot {
 
   #steer(incident: string | undefined): void {
     const { record } = this;
-    const mayRecord = !this.#options.regionLog.member.lacking().has("authorities");
-    if (mayRecord && this.isRecorded && this.#followZone()) return;
-    if (incident !== undefined) return this.#onIncident(incident, mayRecord && this.isRecorded);
+    if (this.isRecorded && this.#followZone()) return;
+    if (incident !== undefined) return this.#onIncident(incident, this.isRecorded);
     this.#reported = "";
-    if (!mayRecord) return;
     if (!this.isRecorded) {
       if (this.#hasImported) this.#begin(() => this.#write(record));
     } else if (!this.#isListed(record.authority)) {

@@ -118,9 +118,8 @@ export class Gate implements Arbiter {
 
   /** Rejects offers with an error. */
   async reject(offers: readonly Offer[], rejection: Rejection): Promise<void> {
-    const lacking = this.#log.member.lacking();
     for (const offer of offers) offer.isClaimed = true;
-    const commands = offers.flatMap(({ command }) => standIn(command, rejection, lacking) ?? []);
+    const commands = offers.map(({ command }) => standIn(command, rejection));
     try {
       await this.#log.append(commands);
       const result = { kind: "failed", ...rejection, hint: "", parts: [] } as const;

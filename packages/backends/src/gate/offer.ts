@@ -1,8 +1,6 @@
 import {
   type Command,
   directoryOf,
-  lackingFor,
-  type Lacking,
   type Result,
   type Tree,
   type TreeErrorCode,
@@ -59,19 +57,8 @@ export function offerOf(command: Command, bytes: Uint8Array, tree: Tree): Offer 
 /**
  * Returns the command to log in place of a rejected one. A session close is logged unchanged, and
  * the backends are updated afterwards.
- *
- * Members running earlier releases do not support the rejection command. They receive a write whose
- * path is the error message, which fails with BAD_PATH. UNKNOWN cannot be expressed this way, so
- * the client times out instead.
  */
-export function standIn(
-  command: Command,
-  { code, message }: Rejection,
-  lacking: Lacking,
-): Command | undefined {
+export function standIn(command: Command, { code, message }: Rejection): Command {
   if (command.operation.kind === "close-session") return command;
-  const operation = { kind: "refuse", code, message } as const;
-  if (lackingFor(operation, lacking) === undefined) return { ...command, operation };
-  if (code === "UNKNOWN") return undefined;
-  return { ...command, operation: { kind: "delete", path: `${code}: ${message}`, version: -1 } };
+  return { ...command, operation: { kind: "refuse", code, message } };
 }

@@ -164,7 +164,7 @@ class Reconciliation {
   /** Makes doors show the imported nodes at revisions above those that the backend has shown. */
   async #raiseRevisions(): Promise<void> {
     const { regionLog } = this.#connected.context;
-    if (this.#theirs.length === 0 || regionLog.member.lacking().has("authorities")) return;
+    if (this.#theirs.length === 0) return;
     const above = this.#theirs.reduce((max, { revision }) => Math.max(max, revision), 0);
     await regionLog.append([regionLog.commandOf({ kind: "raise-revisions", above })]);
   }

@@ -113,18 +113,6 @@ export class Handover {
     this.#brought = isGrowth && isOfServer(command) ? given.placements : undefined;
   }
 
-  /** Like `run`, on a platform whose log cannot take placements yet. It closes no range. */
-  async runUnplaced({ command, table, propose }: TableWrite): Promise<boolean> {
-    const { misfits } = await this.#judge(this.#first);
-    if (!this.#isCurrent(this.#first)) return false;
-    refuseMisfit(misfits);
-    this.#enter("judged");
-    const judged = JSON.stringify(this.#first.entries);
-    const isAsWritten = judged === JSON.stringify(entriesOf(utf8Text(table)));
-    await propose(isAsWritten ? command : withTable(command, utf8Bytes(judged)));
-    return true;
-  }
-
   /**
    * Proposes the caller's write, or returns false if another change came in between.
    * @throws {MeridianError} BAD_ARGUMENTS if the step is refused.
@@ -218,7 +206,7 @@ export class Handover {
     const next = nextPlacements(tables, ranges, releases);
     const brought = this.#brought;
     const placements = brought === undefined ? next : adopting(next, brought);
-    // A region without placements may have yet to finalize its upgrade.
+    // A region that has never changed its zones brings no placements.
     const text = tableText(
       entries,
       brought !== undefined && placements.epoch === 1 ? brought : placements,

@@ -124,7 +124,6 @@ export class TableWriter implements Driver {
   async #attempt(write: TableWrite): Promise<boolean> {
     const { command, propose } = write;
     const handover = new Handover(this, write);
-    if (this.member.lacking?.has("handovers")) return await handover.runUnplaced(write);
     try {
       return await handover.run(command, propose);
     } finally {

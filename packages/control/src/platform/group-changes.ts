@@ -1,4 +1,4 @@
-import { type AuditedCaller, isGroupMember, refuseLacking, sitesOf } from "@meridian/serving";
+import { type AuditedCaller, isGroupMember, sitesOf } from "@meridian/serving";
 import {
   faultOfRegion,
   faultOfVoters,
@@ -34,7 +34,7 @@ export class GroupChanges {
   /** Runs periodically on the leader, and lists the groups of its configuration for all nodes. */
   look(): void {
     const { member, tables, topology, log } = this.#context;
-    if (this.#isListed || this.#isListing || member.lacking?.has("groups") === true) return;
+    if (this.#isListed || this.#isListing) return;
     this.#isListing = true;
     const edit = tables.edit(theNode, () => {
       const listed = [globalCluster, ...member.tree.regionList.map(({ region }) => region)];
@@ -58,8 +58,6 @@ export class GroupChanges {
   async answer(request: IChangeRegion, caller: AuditedCaller): Promise<Encodable<IRegionChange>> {
     const { member } = this.#context;
     const { region: group, voters, dryRun } = request;
-    const lacking = refuseLacking(member, "groups");
-    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
     const known = { region: group, regions: member.tree.regions };
     if (voters.length === 0) return { ...known, obstacles: await this.#remove(request, caller) };
     const fault = member.tree.holding.isGroup

@@ -63,7 +63,6 @@ export async function moveLost(
   if ((await asked.copyIfAny(from, prefix)) !== undefined) {
     throw blocked(`${from} is reachable, not lost: move ${prefix} normally, without data loss`);
   }
-  refuseUnsealable(member, zone);
   let best = await bestCopy(asked, zone, to, regions);
   if (dryRun) return reportOf(prefix, best);
   const current = (): HomedZone => {
@@ -240,19 +239,6 @@ function refuseSilentHolders(
     "mirror responds: try again when one does, or accept their loss with " +
     `\`meridian zone put ${prefix} --acks async\``;
   throw new MeridianError("REGION_UNAVAILABLE", message);
-}
-
-/** Refuses a takeover whose old home may ignore the seal, as releases without `groups` do. */
-function refuseUnsealable(
-  { lacking }: PlatformContext["member"],
-  { prefix, home, acks }: HomedZone,
-): void {
-  if (acks === undefined || lacking?.has("groups") !== true) return;
-  const message =
-    `${home} may run a release before 0.3.0, which acknowledges writes that a takeover loses: ` +
-    "run `meridian fleet finalize`, or accept their loss with " +
-    `\`meridian zone put ${prefix} --acks async\``;
-  throw new MeridianError("UNSUPPORTED", message);
 }
 
 /** Orders copies by history length, longest first. */

@@ -10,6 +10,7 @@ import {
 import type { StoreHandlers } from "@meridian/transport";
 import { zonesPath } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
+import { InterruptedDeletions } from "../migrations/interrupted-deletions.ts";
 import { storeHandlers } from "../stores/store-handlers.ts";
 import { StoreReconciler } from "../stores/store-reconciler.ts";
 import type { PlatformContext } from "./platform-context.ts";
@@ -52,11 +53,13 @@ export class PlatformWork {
     const copies = new MoveCopies(this.#context);
     const swaps = new ResidencySwaps(this.#context);
     const reconciler = new StoreReconciler(this.#context);
+    const deletions = new InterruptedDeletions(this.#context);
     this.stores = storeHandlers(this.#context, pipeline, reconciler);
     this.stop = inStep(clock, lookPeriodMs, () => {
       if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
       member.tableWriter?.look();
       this.#moves.look();
+      deletions.look();
       reconciler.look();
       swaps.look();
       this.#regions.look();

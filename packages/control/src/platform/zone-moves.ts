@@ -124,7 +124,7 @@ export class ZoneMoves {
     this.#refuseSplit(homes, old);
     const zone = this.#movable(prefix, to);
     const move = { ...homes, id: "rehearsal" };
-    if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
+    if (zone.moving !== undefined) return;
     const sealed = keepingMirrors(zone, zoneAt(tables.zones, prefix));
     const entry = switched(member.tree, sealed, move, { old, copy: old });
     const table = utf8Bytes(JSON.stringify(zonesWith(tables.zones, prefix, entry)));

@@ -1,4 +1,4 @@
-import { refuseLacking, sitesOf } from "@meridian/serving";
+import { sitesOf } from "@meridian/serving";
 import {
   protectionAgainst,
   revisionMax,
@@ -15,13 +15,11 @@ import {
   type IStore,
   type IStoreWish,
   isUnreachable,
-  MeridianError,
 } from "@meridian/wire";
 import { prefixesBelow } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
-import { unfinishedIn, withFormer } from "./former-stores.ts";
 import { allows, DoorsAsked, type NodeDoors } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
 import { named, undone, unrestored, withRecords, withRetiredPort } from "./store-edits.ts";
@@ -50,10 +48,7 @@ export class DesiredStates {
 
   /** `id` is that of the store that the caller means, or is to create. @throws {MeridianError} */
   async record({ id, create, set, remove, restore }: IStoreWish): Promise<void> {
-    const { member, tables } = this.#context;
-    await tables.sync();
-    const lacking = refuseLacking(member, "store-states");
-    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
+    await this.#context.tables.sync();
     if (create !== undefined) await this.#create({ ...create, id });
     else if (remove !== undefined) await this.#remove(id, remove);
     else if (restore?.retire !== undefined) {
@@ -73,7 +68,7 @@ export class DesiredStates {
     const around: Omit<Surroundings, "tree"> = {
       nodes: await new DoorsAsked(this.#context).all(),
       groups: [...sitesOf(this.#context.topology(), []).groups.keys()],
-      compaction: this.#context.member.lacking?.has("store-settings") ? undefined : usualCompaction,
+      compaction: usualCompaction,
     };
     await this.#edit((tree) => {
       if (tree.stores.table.some(({ id }) => id === spec.id)) return undefined;
@@ -92,12 +87,6 @@ export class DesiredStates {
         if (!isUnreachable(error)) throw error;
       });
     await this.#edit((tree) => {
-      const left = deleteData ? unfinishedIn(tree).find((it) => it.id === id) : undefined;
-      if (left !== undefined) {
-        refuseSplit(tree, left);
-        const former = withFormer(tree, left, "deleted", this.#context.clock.wallMs());
-        return { ...withRecords(tree, id, left), ...former };
-      }
       const old = find(tree);
       if (old === undefined || old.state === "deleting") return undefined;
       if (old.state === "creating" && !deleteData)
@@ -199,7 +188,7 @@ function refuseSwitching({ name, restore }: StoreRecord): void {
 }
 
 /** Content is replaced by one cluster, which must own and serve all of it. */
-function refuseSplit(tree: Tree, { name, root }: StoreRecord): void {
+export function refuseSplit(tree: Tree, { name, root }: StoreRecord): void {
   const { zone, cluster } = tree.ownership(root);
   if (zone.moving) throw blocked(`store ${name} is moving: wait for the move to finish`);
   const [inner] = prefixesBelow(

@@ -18,14 +18,12 @@ import {
 } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
-import { EarlierFormat } from "./earlier-format.ts";
-import { howToFinish } from "./former-stores.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
 import { askHome, measureStore, sendWork, sendWorkTo } from "./store-messages.ts";
 import { doorFields, fieldsIn } from "./store-settings.ts";
-import { readStores, readUnfinished, viewsOf } from "./store-views.ts";
+import { readStores, viewsOf } from "./store-views.ts";
 
 type View = Encodable<IStore>;
 
@@ -55,23 +53,16 @@ export class StoreCall {
   }
 
   async list({ name, withRemoved }: IStoresRequest): Promise<readonly View[]> {
-    const table = await this.#table();
-    const left = await readUnfinished(this.#context, table);
-    const shown = [...table, ...left]
+    const shown = (await this.#table())
       .filter(({ state }) => state !== "deleted" && (withRemoved || state !== "removed"))
       .sort((a, b) => a.name.localeCompare(b.name));
-    const views = await this.#views(name ? [named(shown, name)] : shown);
-    return views.map((view) => {
-      const own = left.filter((it) => it.name === view.name).map(howToFinish);
-      return { ...view, faults: [...(view.faults ?? []), ...own] };
-    });
+    return await this.#views(name ? [named(shown, name)] : shown);
   }
 
   async create(create: IStore): Promise<View> {
     const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
     await this.#table();
-    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create))))
-      return await this.#view(await this.#earlier.create({ ...create, id }));
+    await this.#request({ id, create });
     const record = await this.#follow(id, ({ creation }) => creation === undefined);
     return await this.#ready(created(create.name, record));
   }
@@ -100,8 +91,7 @@ export class StoreCall {
     const { name, deleteData } = remove;
     const old = await this.#removable(remove);
     const view = await this.#view(old);
-    if (!(await this.#isRecorded({ id: old.id, remove }, true)))
-      await this.#earlier.remove(old, deleteData);
+    await this.#request({ id: old.id, remove });
     const left = await this.#follow(old.id, ({ state }) => state !== "deleting");
     if (deleteData && left === undefined) await this.#refuseRevived(old);
     const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
@@ -124,17 +114,14 @@ export class StoreCall {
   async planRemoval(remove: IRemoveStoreRequest): Promise<View> {
     const old = await this.#removable(remove);
     const checkWish = { id: old.id, remove };
-    // The earlier format has no further checks.
-    if (this.#context.member.lacking?.has("store-states") !== true)
-      await sendWork(this.#context, storesPath, { checkWish });
+    await sendWork(this.#context, storesPath, { checkWish });
     return await this.#view(old);
   }
 
   async #removable(remove: IRemoveStoreRequest): Promise<StoreRecord> {
     const { name, deleteData } = remove;
     const table = await this.#table();
-    const all = [...table, ...(await readUnfinished(this.#context, table))];
-    const known = all.filter(({ state }) => deleteData || state !== "removed");
+    const known = table.filter(({ state }) => deleteData || state !== "removed");
     const old = meant(known, remove);
     if (old.state === "deleting" && !deleteData)
       throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);
@@ -265,19 +252,6 @@ export class StoreCall {
 
   #request(desired: Encodable<IStoreWish>): Promise<unknown> {
     return this.#again(() => sendWork(this.#context, storesPath, { wish: desired }));
-  }
-
-  /** Like `#request`, but with `hasFallback`, returns false until an upgrade is finalized. */
-  #isRecorded(desired: Encodable<IStoreWish>, hasFallback: boolean): Promise<boolean> {
-    return this.#request(desired).then(Boolean, (error: unknown) => {
-      if (hasFallback && error instanceof MeridianError && error.code === "UNSUPPORTED")
-        return false;
-      throw error;
-    });
-  }
-
-  get #earlier(): EarlierFormat {
-    return new EarlierFormat(this.#context, this.#doors);
   }
 
   /** Waits until a record passes a test. Returns undefined if the record is gone. */

@@ -11,7 +11,7 @@ import { type IStore, MeridianError, missing } from "@meridian/wire";
 import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
-import { formerStores, howToFinish, portHolders, unfinishedIn } from "./former-stores.ts";
+import { formerStores, portHolders, unfinishedIn } from "./former-stores.ts";
 import type { NodeDoors } from "./node-doors.ts";
 import { recordsMax, withRecords, withZone } from "./store-edits.ts";
 import { choosePort } from "./store-ports.ts";
@@ -22,8 +22,8 @@ export interface Surroundings {
   readonly tree: Tree;
   readonly nodes: readonly NodeDoors[];
   readonly groups: readonly string[];
-  /** The default for an etcd store, if the platform can record one. */
-  readonly compaction?: AutoCompaction | undefined;
+  /** The default for an etcd store. */
+  readonly compaction: AutoCompaction;
 }
 
 /**
@@ -79,7 +79,7 @@ export function rootOf({ name, root }: Pick<IStore, "name" | "root">): string {
 function refuseUnfinished(tree: Tree, { name, root }: Pick<StoreRecord, "name" | "root">): void {
   const old = unfinishedIn(tree).find((it) => it.name === name || areNested(it.root, root));
   if (old === undefined) return;
-  const message = `store ${old.name} at ${old.root} is still being deleted: ${howToFinish(old)}`;
+  const message = `store ${old.name} at ${old.root} is still being deleted: see \`meridian store ls\``;
   throw old.name === name ? new MeridianError("NODE_EXISTS", message) : refused(message);
 }
 

@@ -1,11 +1,4 @@
-import {
-  depths,
-  type Pipeline,
-  refuseLacking,
-  type Settlement,
-  sleep,
-  type Writes,
-} from "@meridian/serving";
+import { depths, type Pipeline, type Settlement, sleep, type Writes } from "@meridian/serving";
 import {
   compactionRecords,
   type ContentPart,
@@ -79,7 +72,6 @@ export class StoreHome {
     const { member, tables } = this.#context;
     const { root, lastPath } = progress;
     await tables.sync();
-    this.#refuseUnfinalized();
     const { tree, place } = member;
     // A root's data must be empty to change its owner, which the check of the zones has ensured.
     const isOwner = tree.ownership(root).cluster === place.cluster;
@@ -106,18 +98,12 @@ export class StoreHome {
         throw new MeridianError("DEADLINE", `${cluster} lacks the latest table of stores`);
       await sleep(clock, pollMs);
     }
-    this.#refuseUnfinalized();
     const record = member.tree.stores.at(root);
     const isMeant = record !== undefined && ["", record.id, contentIdOf(record)].includes(id);
     if (!isMeant || member.tree.ownership(root).cluster !== cluster)
       throw new MeridianError("BAD_VERSION", `the store at ${root} has changed meanwhile`);
     if (action !== "prepare") this.#refuseObstacles(record);
     return record;
-  }
-
-  #refuseUnfinalized(): void {
-    const lacking = refuseLacking(this.#context.member, "store-states");
-    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
   }
 
   #refuseObstacles({ name, root }: Pick<StoreRecord, "name" | "root">): void {

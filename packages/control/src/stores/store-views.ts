@@ -1,19 +1,10 @@
 import { utf8Text } from "@meridian/merge";
 import { RemoteTree, storeReportsForTenants } from "@meridian/serving";
-import {
-  formerStoresPath,
-  hasDoors,
-  parseFormerStores,
-  parseQuotas,
-  parseStores,
-  type StoreRecord,
-  storesPath,
-} from "@meridian/tree";
+import { hasDoors, parseQuotas, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
 import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
 import { PlatformReports } from "../health/store-health.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
-import { unfinished } from "./former-stores.ts";
 import { faultAt, homesWithoutPort, type NodeDoors } from "./node-doors.ts";
 import { measureStore } from "./store-messages.ts";
 import { shownUses } from "./store-uses.ts";
@@ -26,15 +17,6 @@ export async function readStores(
   context: PlatformContext,
 ): Promise<{ readonly table: readonly StoreRecord[]; readonly version: number }> {
   return await readTable(context, storesPath, parseStores);
-}
-
-/** The former stores whose data is still to be deleted, given the present table. */
-export async function readUnfinished(
-  context: PlatformContext,
-  table: readonly StoreRecord[],
-): Promise<readonly StoreRecord[]> {
-  if (context.member.tree.stat(formerStoresPath) === undefined) return [];
-  return unfinished((await readTable(context, formerStoresPath, parseFormerStores)).table, table);
 }
 
 /** Describes stores with their homes, quotas, figures, doors and health. */

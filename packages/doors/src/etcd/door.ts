@@ -5,7 +5,6 @@ import type { TunnelShare } from "./forwarding/call-tunnel.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
 import { MirrorMember } from "./mirror/mirror-member.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
-import { Relay } from "./relay/relay.ts";
 import type { Handlers } from "./server/call.ts";
 import { Port } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
@@ -58,12 +57,12 @@ export class EtcdDoor {
   readonly #settings: EtcdSettings;
   readonly #port: Port;
   readonly #regional: RegionalRevisions;
-  /** The service or relay that handles connections. Set once the door is listening. */
-  #service: EtcdService | ForwardingService | Relay | undefined;
+  /** The service that handles connections. Set once the door is listening. */
+  #service: EtcdService | ForwardingService | undefined;
   /** Holds the connections of a recorded store, which outlast `#service`. */
   #switching: SwitchingService | undefined;
-  /** The inputs of the last routing decision; it is made again when one changes. */
-  #basis: readonly unknown[] = [];
+  /** The zones for which the service was chosen, if nothing else can change that choice. */
+  #basis: unknown;
   /** Whether the door serves a far root itself, until its `RegionalRevisions` are handed over. */
   #isHandingOver = false;
   readonly #isOpen = new AbortController();
@@ -132,9 +131,9 @@ export class EtcdDoor {
     return this.#address;
   }
 
-  /** The connected clients. Requests and watches of relayed clients are not visible to the door. */
+  /** The connected clients. */
   clients(): readonly (ClientUse & { readonly address: string; readonly connectedMs: number })[] {
-    const uses = this.#service instanceof Relay ? undefined : this.#service?.uses();
+    const uses = this.#service?.uses();
     return this.#port.clients().map((client) => {
       return { ...client, requests: 0, watches: 0, ...uses?.get(client.address) };
     });
@@ -146,8 +145,7 @@ export class EtcdDoor {
    */
   retire(): Promise<void> {
     const service = this.#switching ?? this.#service;
-    // The member that serves a relayed connection withdraws its waiters when that ends.
-    if (service === undefined || service instanceof Relay) return Promise.resolve();
+    if (service === undefined) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const stopTimer = this.#options.clock.after(dismissalMs, resolve);
       service.handlers.dismissWaiters().finally(stopTimer).then(resolve, reject);
@@ -169,7 +167,7 @@ export class EtcdDoor {
     this.#port.disconnect();
     this.#service = undefined;
     this.#switching = undefined;
-    this.#basis = [];
+    this.#basis = undefined;
   }
 
   #adopt(connection: Connection): void {
@@ -191,18 +189,18 @@ export class EtcdDoor {
   /** Serves locally or at another cluster, depending on the root's zone. */
   #chooseService(): void {
     const { node, root, storeId } = this.#options;
-    const { tree, lacking } = node;
+    const { tree } = node;
     const service = this.#service;
     const isSpent = service instanceof EtcdService && service.hasLeft && !tree.stores.hasLeft(root);
-    if (!isSpent && this.#basis[0] === tree.zonesInForce && this.#basis[1] === lacking) return;
+    if (!isSpent && this.#basis === tree.zonesInForce) return;
     const home = this.#relayedTo();
     const isFinal = storeId !== undefined && !this.#isHandingOver;
-    this.#basis = isFinal ? [tree.zonesInForce, lacking] : [];
-    const Far = lacking.has("handovers") ? Relay : ForwardingService;
-    const isRight = service instanceof (home === undefined ? EtcdService : Far) && !isSpent;
+    this.#basis = isFinal ? tree.zonesInForce : undefined;
+    const Service = home === undefined ? EtcdService : ForwardingService;
+    const isRight = service instanceof Service && !isSpent;
     if (this.#closed !== undefined) return;
     if (isRight) return service instanceof ForwardingService ? service.followHome() : undefined;
-    this.#switchTo(home === undefined ? this.#own() : this.#far(Far, home));
+    this.#switchTo(home === undefined ? this.#own() : this.#far(home));
   }
 
   /** The cluster that serves the door's calls; undefined for its own. */
@@ -218,13 +216,13 @@ export class EtcdDoor {
   }
 
   /** Only the clients of a recorded store keep their connections. */
-  #switchTo(service: EtcdService | ForwardingService | Relay): void {
+  #switchTo(service: EtcdService | ForwardingService): void {
     const { root, pipeline, storeId, clock } = this.#options;
     const old = this.#service;
     const switching = this.#switching;
     this.#service = service;
     this.#departed = undefined;
-    const isKept = storeId !== undefined && !(service instanceof Relay);
+    const isKept = storeId !== undefined;
     // The old service ends after this turn, in which it hands its watches over.
     const end = (): void => {
       old?.close();
@@ -259,13 +257,19 @@ export class EtcdDoor {
     return service;
   }
 
-  #far(Far: typeof Relay | typeof ForwardingService, store: string): Relay | ForwardingService {
+  #far(store: string): ForwardingService {
     const { node, root, connectionTo, onRelayFailure: onFailure } = this.#options;
-    const events = { onFailure, onUnsupported: () => this.#regional.keep() };
     const group = (): string => node.tree.holding.storeOf(root) ?? store;
     const parts = { ...this.#node, ...this.#settings };
     const mirror = (share: TunnelShare) =>
       new MirrorMember({ ...parts, url: () => this.#url }, group(), share);
-    return new Far({ ...parts, url: this.#url, group, connectionTo, mirror, ...events });
+    return new ForwardingService({
+      ...parts,
+      url: this.#url,
+      group,
+      connectionTo,
+      mirror,
+      onFailure,
+    });
   }
 }

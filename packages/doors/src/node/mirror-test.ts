@@ -7,7 +7,7 @@ import { zoneRoots } from "../etcd/moved/foreign-zones.ts";
  * cluster owns all zones there, the node mirrors them all, and it has had news lately.
  */
 export function mirrorTest(
-  node: Pick<ClusterView, "place" | "tree" | "ageMs" | "lacking">,
+  node: Pick<ClusterView, "place" | "tree" | "ageMs">,
   root: string,
 ): (home: string, ageMaxMs?: number) => boolean {
   let zones: unknown;
@@ -24,8 +24,7 @@ export function mirrorTest(
     return isWhole && cluster !== place.cluster ? cluster : undefined;
   };
   return (home, ageMaxMs = silentMs) => {
-    // Until an upgrade is finalized, the log cannot record the home's `Numbering`.
-    if (node.tree.cluster === "" || node.lacking.has("handovers")) return false;
+    if (node.tree.cluster === "") return false;
     if (zones !== node.tree.zonesInForce) {
       zones = node.tree.zonesInForce;
       owner = soleOwner();

@@ -1,6 +1,6 @@
 import { globalPlan, Scene } from "@meridian/replica/harness";
 import { accessPath } from "@meridian/tree";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { Compare, TxnRequest } from "../../src/etcd/protocol/messages.ts";
 import { callAs, servicesAt } from "./support/services.ts";
 
@@ -12,29 +12,21 @@ const put = (name: string, more = {}) => {
 };
 
 /** Starts a cluster with the etcd services of each member. */
-async function started(voters: number, lacking: readonly string[] = []) {
+async function started(voters: number) {
   const plan = { cluster: "us-west", voters };
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   const { tree } = await group.led();
   await scene.run(1_000);
-  const doors = group.members.map((member) => {
-    const services = servicesAt(group, member);
-    const { store } = services;
-    vi.spyOn(store.node, "lacking", "get").mockReturnValue(new Set(lacking as never[]));
-    return services;
-  });
+  const doors = group.members.map((member) => servicesAt(group, member));
   const [door] = doors;
   if (door === undefined) throw new Error("a cluster has members");
   const settled = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
   return { scene, tree, doors, settled, ...door };
 }
 
-test.for([
-  { release: "this release", lacking: [], entriesMax: 300 },
-  { release: "an earlier release", lacking: ["transactions"], entriesMax: 4 * 300 },
-])("transactions on one key take few entries with members of $release", async (given) => {
-  const { scene, tree, doors } = await started(3, given.lacking);
+test("transactions on one key take one entry each", async () => {
+  const { scene, tree, doors } = await started(3);
   const before = tree.appliedIndex;
   const outcomes: unknown[] = [];
   for (const { kv, call } of doors) {
@@ -47,7 +39,7 @@ test.for([
   }
   await scene.until("all are answered", () => outcomes.length === 300, 60_000);
   expect(outcomes.filter((outcome) => outcome !== true)).toEqual([false]);
-  expect(tree.appliedIndex - before).toBeLessThanOrEqual(given.entriesMax);
+  expect(tree.appliedIndex - before).toBeLessThanOrEqual(300);
 });
 
 test.for<[string, Compare]>([

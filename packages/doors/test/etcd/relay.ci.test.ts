@@ -2,8 +2,6 @@ import { identifierOf } from "@meridian/serving";
 import { once } from "node:events";
 import net from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { ForwardingService } from "../../src/etcd/forwarding/forwarding-service.ts";
-import { Relay } from "../../src/etcd/relay/relay.ts";
 import { type Exchange, RawClient } from "./support/client.ts";
 import { openFarDoor } from "./support/far-door.ts";
 import { openDoors } from "./support/live-door.ts";
@@ -11,16 +9,11 @@ import { openDoors } from "./support/live-door.ts";
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const soon = { timeout: 60_000 };
 
-const ways = [
-  ["forwarded", ForwardingService],
-  ["relayed", Relay],
-] as const;
-
 /** Opens a door whose calls a cluster's three members serve. The first is in the door's region. */
-async function relayed(Way: (typeof ways)[number][1], certified = "") {
+async function relayed(certified = "") {
   const root = "/regions/us-west/etcd";
   const live = await openDoors(3, root);
-  const door = await openFarDoor(live.members, { root, Way, certified, progressMs: 200 });
+  const door = await openFarDoor(live.members, { root, certified, progressMs: 200 });
   const connect = (): RawClient => {
     const client = new RawClient(door.address);
     onTestFinished(() => client.close());
@@ -49,9 +42,9 @@ async function putAll(client: RawClient, count: number, value: string): Promise<
   }
 }
 
-describe.each(ways)("%s", (_, Way) => {
+describe("a door that forwards", () => {
   test("a client has the cluster's revisions, members, and the door's progress", async () => {
-    const { live, relay, hosts, connect, number } = await relayed(Way);
+    const { live, relay, hosts, connect, number } = await relayed();
     const client = connect();
     const value = base64("v".repeat(1_400_000));
     await putAll(client, 8, value);
@@ -79,14 +72,14 @@ describe.each(ways)("%s", (_, Way) => {
   });
 
   test("reads outlast the ticks at which a member expires deadlines", async () => {
-    const client = (await relayed(Way)).connect();
+    const client = (await relayed()).connect();
     for (let read = 0; read < 100; read += 1) {
       expect(await client.call("KV/Range", { key: base64("/k") })).toMatchObject({ ok: true });
     }
   });
 
   test("the name in a client's certificate is its user", async () => {
-    const client = (await relayed(Way, "eve")).connect();
+    const client = (await relayed("eve")).connect();
     const call = (method: string, request: object) => client.call(method, request);
     for (const name of ["root", "eve"]) await call("Auth/UserAdd", { name, password: "pw" });
     await call("Auth/UserGrantRole", { user: "root", role: "root" });
@@ -99,7 +92,7 @@ describe.each(ways)("%s", (_, Way) => {
 });
 
 test("every answer of a door that forwards names the door as its member", async () => {
-  const client = (await relayed(ForwardingService)).connect();
+  const client = (await relayed()).connect();
   const watch = client.exchange("Watch/Watch");
   watch.send({ create_request: { key: base64("/k") } });
   await expect.poll(() => watch.messages.length, soon).toBe(1);
@@ -108,9 +101,9 @@ test("every answer of a door that forwards names the door as its member", async 
   expect(answers).toMatchObject([{ message: { header } }, { message: { header } }]);
 });
 
-describe.each(ways)("%s, under faults", (_, Way) => {
+describe("a door that forwards, under faults", () => {
   test("a client that does not read holds the member up, and later gets everything", async () => {
-    const { connect, number } = await relayed(Way);
+    const { connect, number } = await relayed();
     const value = base64("v".repeat(1_000_000));
     const client = connect();
     await putAll(client, 20, value);
@@ -126,7 +119,7 @@ describe.each(ways)("%s, under faults", (_, Way) => {
   });
 
   test("clients go on at another member, and get errors while there is none", async () => {
-    const { servers, refusal, number, connect } = await relayed(Way);
+    const { servers, refusal, number, connect } = await relayed();
     expect(await refusal()).toBe("");
     await servers[0]?.close();
     expect(await refusal()).toBe("");
@@ -145,7 +138,7 @@ describe.each(ways)("%s, under faults", (_, Way) => {
   });
 
   test("a cut-off member ends watches that require a leader, and sends clients on", async () => {
-    const { live, connect, refusal } = await relayed(Way);
+    const { live, connect, refusal } = await relayed();
     const direct = new RawClient(live.doors[0]?.address ?? "", { hasleader: "true" });
     const patient = new RawClient(live.doors[0]?.address ?? "");
     const watches = [direct, patient, connect()].map((client) => client.exchange("Watch/Watch"));
@@ -156,7 +149,7 @@ describe.each(ways)("%s, under faults", (_, Way) => {
     live.scene.isolate(live.members[0]!.place.node);
     await expect
       .poll(() => watches.map(({ ending }) => ending), soon)
-      .toEqual(["etcdserver: no leader", undefined, Way === Relay ? "" : undefined]);
+      .toEqual(["etcdserver: no leader", undefined, undefined]);
     const read = { key: base64("/k"), serializable: true };
     expect(await direct.call("KV/Range", read)).toMatchObject({ text: "etcdserver: no leader" });
     expect(await patient.call("KV/Range", read)).toMatchObject({ ok: true });
@@ -177,7 +170,7 @@ function valuesOf({ messages }: Exchange, id = "0"): readonly string[] {
 }
 
 test("watches and renewals go on at the next member, with each event once", async () => {
-  const { live, connect, servers } = await relayed(ForwardingService);
+  const { live, connect, servers } = await relayed();
   const [client, direct] = [connect(), new RawClient(live.doors[1]?.address ?? "")];
   onTestFinished(() => direct.close());
   const [watch, renewals] = [
@@ -205,7 +198,7 @@ test("watches and renewals go on at the next member, with each event once", asyn
 });
 
 test("a member that is stopping fails no write", async () => {
-  const { connect, hosts, servers } = await relayed(ForwardingService);
+  const { connect, hosts, servers } = await relayed();
   const client = connect();
   let isStopped = false;
   const write = async (): Promise<readonly unknown[]> => {
@@ -223,7 +216,7 @@ test("a member that is stopping fails no write", async () => {
 });
 
 test("a thousand watchers cost one event between the door and its member", async () => {
-  const { connect, received } = await relayed(ForwardingService);
+  const { connect, received } = await relayed();
   const clients = Array.from({ length: 10 }, connect);
   const streams = clients.flatMap((it) =>
     Array.from({ length: 10 }, () => it.exchange("Watch/Watch")),
@@ -241,7 +234,7 @@ test("a thousand watchers cost one event between the door and its member", async
 });
 
 test("a watcher that stops reading is sent no more than a window, and misses nothing", async () => {
-  const { connect, received, number } = await relayed(ForwardingService);
+  const { connect, received, number } = await relayed();
   const socket = net.connect(number, "127.0.0.1");
   onTestFinished(() => void socket.destroy());
   const body = JSON.stringify({ create_request: { key: base64("/k/"), range_end: base64("/k0") } });

@@ -46,8 +46,6 @@ export class PlatformIdentity {
     const { replica, tree, place } = this.#member;
     if (!replica.isSettled || this.#isAsking || this.#proposedInTerm === replica.soft.term) return;
     if (tree.cluster === "" || tree.get(identityPath) !== undefined) return;
-    // An upgrade must not change the data until it is finalized.
-    if (this.#member.lacking.size > 0) return;
     if (tree.ownership(identityPath).cluster !== place.cluster) return;
     // A region hands its tables over to a global tier, which must not generate a second identity.
     if (place.cluster !== globalCluster && this.#config.global.length > 0) return;

@@ -11,7 +11,6 @@ import { loadMemberMethods, type Method } from "../protocol/protocol.ts";
 import { ruleOf } from "../protocol/rules.ts";
 import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
 import { type TurnHandlers, withTurns } from "../recipes/turns.ts";
-import { refusedPages } from "../relay/refusing.ts";
 import {
   type Caller,
   Encoded,
@@ -27,6 +26,7 @@ import type { ClientUse, EtcdNode } from "../service.ts";
 import type { TunnelShare } from "./call-tunnel.ts";
 import { ForwardedStream } from "./forwarded-stream.ts";
 import { type Delivery, OwnerTunnels, type OwnerOptions } from "./owner-tunnels.ts";
+import { refusedPages } from "./refused-pages.ts";
 import { Renewals, Single } from "./resumption.ts";
 import { ResumedWatches, SharedWatches } from "./resumed-watches.ts";
 import { zoneRoots } from "../moved/foreign-zones.ts";

@@ -11,12 +11,6 @@ import { type KeyChange, keyChangesOf } from "../store/key-changes.ts";
 import { readNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 
-/** The steps of a write. Its preconditions come before all writes in the command. */
-export interface WriteSteps {
-  readonly expected: readonly ValueOperation[];
-  readonly writes: readonly ValueOperation[];
-}
-
 /** Preconditions that fail if any key in the range changes from now on. */
 export function expectationsOf(store: Store, range: KeyRange): readonly ValueOperation[] {
   const { values } = store.tree;
@@ -32,21 +26,10 @@ export function expectationsOf(store: Store, range: KeyRange): readonly ValueOpe
   return [{ kind: "expect-spans", spans, census }, ...hidden.map(({ key }) => ofKey(key))];
 }
 
-/** The steps that delete all keys in a range that this cluster owns, in a single revision. */
-export function deletionOf(store: Store, range: KeyRange): WriteSteps {
-  if (isOneKey(range)) {
-    return { expected: [], writes: [{ kind: "clear", path: store.pathOf(range.from) }] };
-  }
-  if (!store.node.lacking.has("whole-deletes")) {
-    return { expected: [], writes: [{ kind: "clear-keys", root: store.root, range }] };
-  }
-  // Members that run earlier releases require an explicit list of keys.
-  const paths = readNow(store, range).map(({ key }) => store.pathOf(key));
-  const own = paths.filter((path) => store.moved.zones.clusterOf(path) === undefined);
-  return {
-    expected: expectationsOf(store, range),
-    writes: own.map((path) => ({ kind: "clear", path })),
-  };
+/** The step that deletes all keys in a range that this cluster owns, in a single revision. */
+export function deletionOf(store: Store, range: KeyRange): ValueOperation {
+  if (isOneKey(range)) return { kind: "clear", path: store.pathOf(range.from) };
+  return { kind: "clear-keys", root: store.root, range };
 }
 
 /**

@@ -247,24 +247,17 @@ export class KeyValueService {
     call: EtcdCall,
   ): Promise<DeleteRangeResponse> {
     const store = this.#store;
-    for (let tries = 0; tries < triesMax; tries += 1) {
-      const { expected, writes } = deletionOf(store, range);
-      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const applied = await store.write([...expected, ...writes], call);
-      if (isOvertaken(applied)) continue;
-      refuse(applied);
-      const deleted = changesBy(store, applied);
-      const header = store.header(applied.index);
-      const steps = store.formerValues(wantsBefore === true ? deleted : []);
-      try {
-        // oxlint-disable-next-line no-await-in-loop -- the loop ends here
-        const prev_kvs = await inTurns(call.request.caller, steps);
-        return { header, deleted: deleted.length, prev_kvs };
-      } catch (error) {
-        throw afterWrite(error);
-      }
+    const applied = await store.write([deletionOf(store, range)], call);
+    refuse(applied);
+    const deleted = changesBy(store, applied);
+    const header = store.header(applied.index);
+    const steps = store.formerValues(wantsBefore === true ? deleted : []);
+    try {
+      const prev_kvs = await inTurns(call.request.caller, steps);
+      return { header, deleted: deleted.length, prev_kvs };
+    } catch (error) {
+      throw afterWrite(error);
     }
-    throw refusal("tooManyRequests");
   }
 
   /** Deletes keys whose home is another cluster. */

@@ -12,12 +12,10 @@ import { rangesOf } from "./txn.ts";
 
 /**
  * A transaction with all its branches, for the tree to decide when it applies the entry. Undefined
- * if the tree cannot: a member runs an earlier release, keys have another home, or compared
- * revisions came from one.
+ * if the tree cannot: keys have another home, or compared revisions came from one.
  */
 export function loggedSteps(store: Store, request: TxnRequest): ValueOperation[] | undefined {
   const { zones } = store.moved;
-  if (store.node.lacking.has("transactions")) return undefined;
   if (!zones.isEmpty && rangesOf(request).some((it) => zones.meeting(it).length > 0)) {
     return undefined;
   }
@@ -56,7 +54,7 @@ function branchOf(store: Store, operations: readonly RequestOperation[]): ValueO
       // takes this one, the next draft reports the error.
       return [{ kind: "abort" }];
     }
-    return remove ? deletionOf(store, rangeOfRequest(remove)).writes : [];
+    return remove ? [deletionOf(store, rangeOfRequest(remove))] : [];
   });
 }
 

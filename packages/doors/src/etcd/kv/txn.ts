@@ -58,7 +58,6 @@ export class TxnDraft {
   readonly #read = new Map<string, KeyRange>();
   /** The keys put by the operations so far. */
   readonly #put: Key[] = [];
-  readonly #expected: (readonly ValueOperation[])[] = [];
   readonly #writes: (readonly ValueOperation[])[] = [];
 
   /** @throws {EtcdError} if the branch is not valid in the local state. */
@@ -84,7 +83,7 @@ export class TxnDraft {
   /** The command's operations. Must be read in the turn in which the draft was created. */
   get operations(): readonly ValueOperation[] {
     const read = [...this.#read.values()].flatMap((range) => expectationsOf(this.#store, range));
-    return [read, ...this.#expected, ...this.#writes].flat();
+    return [read, ...this.#writes].flat();
   }
 
   #choose({ compare, success, failure }: TxnRequest): Branch {
@@ -136,17 +135,15 @@ export class TxnDraft {
     if (this.isPinned || entries.length === 0) {
       this.#pin(range);
       for (const { key, value: before } of entries) {
-        this.#writes.push(deletionOf(store, onlyKey(key)).writes);
+        this.#writes.push([deletionOf(store, onlyKey(key))]);
         this.foreseen.push({ key, before, after: undefined });
       }
     } else {
-      const { expected, writes } = deletionOf(store, range);
-      this.#expected.push(expected);
-      this.#writes.push(writes);
+      this.#writes.push([deletionOf(store, range)]);
     }
     // etcd lets a transaction put a key and then delete it with an open-ended range.
     for (const key of this.#put) {
-      if (hasKey(range, key)) this.#writes.push(deletionOf(store, onlyKey(key)).writes);
+      if (hasKey(range, key)) this.#writes.push([deletionOf(store, onlyKey(key))]);
     }
   }
 

@@ -59,7 +59,7 @@ export class LeaseService {
   async grant(request: LeaseGrantRequest, call: EtcdCall): Promise<LeaseGrantResponse> {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
-    const { root, node, pipeline } = this.#store;
+    const { root, pipeline } = this.#store;
     if (pipeline.writes.refusesLease(root)) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const chosen = bigintOf(request.ID);
@@ -67,7 +67,7 @@ export class LeaseService {
     const { ticket } = call.request.caller;
     if (this.#store.isRecorded && this.#store.space.isUsedUp) await this.#refuseFull(call);
     const id = chosen || this.#newId(ticket?.number);
-    const isApart = chosen !== 0n && !node.lacking.has("stores");
+    const isApart = chosen !== 0n;
     if (isApart) await this.#store.catchUp();
     if (isApart && !ticket?.isApplied && this.#store.lease(id)) throw refusal("leaseExists");
     const session = isApart ? chosenSessionOf(root, id) : sessionOf(id);

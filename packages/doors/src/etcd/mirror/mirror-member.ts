@@ -95,9 +95,8 @@ export class MirrorMember {
   /** Without the zone's last write, the mirror's revision would be ahead of the owner's. */
   get #lacksRevision(): boolean {
     const { node, tree, root } = this.#store;
-    const zone = tree.holding.zones.localZoneOf(root);
-    const isKept = zone && (zone.inner.length === 0 || !node.lacking.has("store-states"));
-    return isKept === true && node.leases?.lastWriteAt(root) === undefined;
+    const isLocal = tree.holding.zones.localZoneOf(root) !== undefined;
+    return isLocal && node.leases?.lastWriteAt(root) === undefined;
   }
 
   /**

@@ -51,7 +51,7 @@ export class RegionalRevisions {
 
   /** Hands the revisions to the global tier, once the upgrade is finalized. Call this often. */
   handOver(): void {
-    if (!this.#node.lacking.has("authorities")) this.#attempt(() => this.#handOver());
+    this.#attempt(() => this.#handOver());
   }
 
   async #handOver(): Promise<void> {

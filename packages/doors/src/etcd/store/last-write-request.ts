@@ -15,7 +15,7 @@ export function lastWriteRequest(store: Store): () => void {
     const { holding, cluster, ranges } = node.tree;
     const local = holding.zones.localZoneOf(root);
     if (local?.owner !== cluster || ranges.lastWriteAt(root) !== undefined) return;
-    if (clock.nowMs() < untilMs || !node.serving || node.lacking.has("store-states")) return;
+    if (clock.nowMs() < untilMs || !node.serving) return;
     untilMs = clock.nowMs() + retryMs;
     const operation = { kind: "values", operations: [], notedZone: local.zone.prefix } as const;
     const write = { operation, identities: ownIdentities, region: node.place.region };

@@ -401,11 +401,9 @@ export class Store {
   ): Promise<Applied> {
     if (this.node.tree.stores.isEndingLeases(this.root))
       return this.settled().then(() => this.#write(operations, call, identities));
-    // The tree of an earlier release cannot judge a caller, and relies on the guard's check.
-    const isForCaller = !this.node.lacking.has("transactions");
     return routedWrite(this, {
-      operation: { kind: "values", operations, isForCaller, storeId: this.id },
-      identities: isForCaller ? identities : ownIdentities,
+      operation: { kind: "values", operations, isForCaller: true, storeId: this.id },
+      identities,
       call,
     });
   }

@@ -5,14 +5,12 @@ import type { EtcdDoorOptions } from "../../../src/etcd/door.ts";
 import type { TunnelShare } from "../../../src/etcd/forwarding/call-tunnel.ts";
 import { ForwardingService } from "../../../src/etcd/forwarding/forwarding-service.ts";
 import { MirrorMember } from "../../../src/etcd/mirror/mirror-member.ts";
-import { RelayHost } from "../../../src/etcd/relay/relay-host.ts";
-import type { Relay } from "../../../src/etcd/relay/relay.ts";
+import { RelayHost } from "../../../src/etcd/forwarding/relay-host.ts";
 import { Port } from "../../../src/etcd/server/port.ts";
 import { nodeOf } from "./door-node.ts";
 
 interface FarOptions extends Pick<EtcdDoorOptions, "root" | "storeId" | "security"> {
   readonly progressMs?: number;
-  readonly Way?: typeof ForwardingService | typeof Relay;
   /** The name in the certificate of every client. */
   readonly certified?: string;
   /** The name of the door's node. */
@@ -23,7 +21,7 @@ interface FarOptions extends Pick<EtcdDoorOptions, "root" | "storeId" | "securit
 
 /** Opens a door in another region than all but the first of the members that serve its calls. */
 export async function openFarDoor(members: readonly GroupMember[], options: FarOptions) {
-  const { root, progressMs = 600_000, Way = ForwardingService, certified, security } = options;
+  const { root, progressMs = 600_000, certified, security } = options;
   const [{ mirror }, { tree }] = [options, members[0]!];
   const parts = { clock: systemClock };
   // A member judges its host's deadlines, so both need the same clock.
@@ -65,7 +63,7 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   const number = await port.listen("127.0.0.1", 0);
   const address = `127.0.0.1:${number}`;
   const time = { aheadMs: 0 };
-  const way = new Way({
+  const way = new ForwardingService({
     ...parts,
     clock: { ...systemClock, nowMs: () => systemClock.nowMs() + time.aheadMs },
     node: { place, others, tree, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,

@@ -1,6 +1,6 @@
 import { every, refuseOutside } from "@meridian/serving";
 import type { FrameHandler, FrameStream } from "@meridian/transport";
-import { isWithin, storesMax, type Tree, validatePath } from "@meridian/tree";
+import { isWithin, storesMax, validatePath } from "@meridian/tree";
 import {
   type Encodable,
   type IRelayFrame,
@@ -8,22 +8,21 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { admissionOf } from "../../store-admission.ts";
-import { HostedTunnel } from "../forwarding/hosted-tunnel.ts";
+import { HostedTunnel } from "./hosted-tunnel.ts";
 import { loadMemberMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
-import { RelayedBytes } from "./relayed-bytes.ts";
 
 type Frames = FrameStream<Encodable<IRelayFrame>>;
 
 /** Maximum number of doors with different roots or settings that one member serves. */
 const servicesMax = 2 * storesMax;
-/** Interval at which a member checks that it can still serve its relayed connections. */
+/** Interval at which a member checks that it can still serve its tunnels. */
 const checkMs = 500;
 
 /** How long a member that is stopping waits for the doors' open calls. */
 const leavingMs = 1_000;
 
-/** Serves the calls that other nodes' etcd doors forward, and the connections that they relay. */
+/** Serves the calls that other nodes' etcd doors forward. */
 export class RelayHost {
   readonly #options: EtcdNode;
   readonly #services = new Map<string, EtcdService>();
@@ -32,7 +31,7 @@ export class RelayHost {
   readonly #methods = loadMemberMethods();
   #onNoTunnels: (() => void) | undefined;
   /**
-   * Connections that failed the last check. Their streams are ended with a reason before they
+   * Tunnels that failed the last check. Their streams are ended with a reason before they
    * close.
    */
   #refused: readonly Frames[] = [];
@@ -93,27 +92,20 @@ export class RelayHost {
       frames.close(service instanceof Error ? service : unnamed);
       return undefined;
     }
-    const { node, url, isHttp2, address, certified, identities } = opening;
+    const { node, url, root, departed } = opening;
     service.register(node, url);
-    service.unregister(opening.departed);
+    service.unregister(departed);
     this.#open.set(frames, { opening, service });
-    if (opening.hasCalls) {
-      const { pipeline, clock } = this.#options;
-      const admission = admissionOf(pipeline.admission, opening.root);
-      const parts = { service, methods: this.#methods, admission, node, clock };
-      const tunnel = new HostedTunnel(frames, parts);
-      this.#tunnels.add(tunnel);
-      return tunnel;
-    }
-    frames.send({});
-    const stream = new RelayedBytes(frames);
-    service.adopt({ stream, isHttp2, client: { address, certified, identities } });
-    return { onFrame: (frame) => stream.receive(frame), onClose: (error) => stream.lose(error) };
+    const { pipeline, clock } = this.#options;
+    const admission = admissionOf(pipeline.admission, root);
+    const parts = { service, methods: this.#methods, admission, node, clock };
+    const tunnel = new HostedTunnel(frames, parts);
+    this.#tunnels.add(tunnel);
+    return tunnel;
   }
 
   #serviceFor(opening: IRelayOpening): EtcdService | MeridianError {
-    const { root, progressMs } = opening;
-    const storeId = storeIdOf(this.#options.node.tree, opening);
+    const { root, storeId, progressMs } = opening;
     const name = `${progressMs} ${storeId} ${root}`;
     const known = this.#services.get(name);
     if (known?.hasLeft === false) return known;
@@ -126,10 +118,14 @@ export class RelayHost {
     return service;
   }
 
-  #refusalOf({ root, storeId, region, progressMs }: IRelayOpening): MeridianError | undefined {
+  #refusalOf(opening: IRelayOpening): MeridianError | undefined {
+    const { root, storeId, region, progressMs, hasCalls } = opening;
     const { tree, place, serving, isReadable } = this.#options.node;
     const fault = progressMs > 0 ? validatePath(root) : "the progress interval must be positive";
     if (fault !== undefined) return new MeridianError("BAD_ARGUMENTS", fault);
+    // A door of 0.6.0 offers whole connections until its node learns that its cluster is finalized.
+    // It must try again, and would take UNSUPPORTED as a reason to count revisions by itself.
+    if (!hasCalls) return new MeridianError("NOT_LEADER", `${place.node} takes only calls`);
     if (!serving || !isReadable) {
       return new MeridianError("NOT_LEADER", `${place.node} has no leader`);
     }
@@ -158,10 +154,4 @@ export class RelayHost {
     const error = new MeridianError("NOT_LEADER", "this member no longer serves the door");
     for (const frames of this.#refused) if (earlier.has(frames)) frames.close(error);
   }
-}
-
-/** The doors of 0.4.0 name no store. Only the port tells a store's own from a configured one. */
-function storeIdOf({ stores }: Tree, { root, storeId, url }: IRelayOpening): string {
-  const record = storeId || stores.hasStates ? undefined : stores.at(root);
-  return record?.protocol === "etcd" && url.endsWith(`:${record.port}`) ? record.id : storeId;
 }
