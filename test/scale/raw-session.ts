@@ -127,7 +127,13 @@ export class RawSession {
     });
     this.#stream = stream;
     this.#heardAtMs = performance.now();
-    const hello = { sessionId: id, secret: this.#secret, timeoutMs, create: !this.#isOpen };
+    const hello = {
+      knowsGroups: true,
+      sessionId: id,
+      secret: this.#secret,
+      timeoutMs,
+      create: !this.#isOpen,
+    };
     this.#send({ hello: { ...hello, region: "local" } });
   }
 

@@ -71,7 +71,7 @@ export class RawWatcher {
         setTimeout(() => this.#connect(), retryMs);
       },
     });
-    const hello = { sessionId: 0, secret: new Uint8Array(0), region: "local" };
+    const hello = { knowsGroups: true, sessionId: 0, secret: new Uint8Array(0), region: "local" };
     this.#stream.send(ClientFrame.encode({ hello }));
     this.#watch();
     if (!this.#isReading) this.#stream.pause();

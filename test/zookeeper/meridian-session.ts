@@ -85,6 +85,7 @@ export class MeridianSession {
     this.#stream = stream;
     this.#attachments += 1;
     const hello = {
+      knowsGroups: true,
       sessionId: this.id,
       secret: this.#secret,
       timeoutMs: this.#timeoutMs,

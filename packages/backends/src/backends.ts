@@ -1,4 +1,4 @@
-import { type Log, sleep } from "@meridian/serving";
+import { type Log, sleep, encodeCommand } from "@meridian/serving";
 import type { Applied } from "@meridian/tree";
 import {
   type Encodable,
@@ -127,7 +127,7 @@ export class Backends {
     const commands = [
       recording(regionLog, root, { ...next, mounted: undefined }, isNewEpoch),
       ...farewell(regionLog, record),
-    ].map((command) => regionLog.encode(command));
+    ].map((command) => encodeCommand(command));
     while (member.propose(commands) === undefined) {
       await sleep(member.clock, retryMs);
       if (this.#isStopped) return;

@@ -123,7 +123,6 @@ export class MemberBackends {
       cluster: place.cluster,
       clock,
       tree: () => member.tree,
-      lacking: () => member.lacking,
     };
   }
 

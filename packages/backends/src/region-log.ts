@@ -1,5 +1,5 @@
 import { type Clock, encodeCommand, sleep } from "@meridian/serving";
-import type { Applied, Command, Lacking, Operation, Tree } from "@meridian/tree";
+import type { Applied, Command, Operation, Tree } from "@meridian/tree";
 
 /** The parts of a member that the leader's backends use. */
 export interface LeadingMember {
@@ -8,7 +8,6 @@ export interface LeadingMember {
   readonly term: number;
   readonly clock: Clock;
   readonly tree: () => Tree;
-  readonly lacking: () => Lacking;
   readonly lastIndex: () => number;
   /** Appends commands atomically, and returns the index of the first. */
   readonly propose: (commands: readonly Uint8Array[]) => number | undefined;
@@ -53,17 +52,13 @@ export class RegionLog {
     return { session: 0, sequence: 0, acknowledged: 0, timeMs, identities, operation };
   }
 
-  encode(command: Command): Uint8Array {
-    return encodeCommand(command, this.member.lacking());
-  }
-
   /**
    * Appends commands, and resolves when they are applied. `onApplied` returns `author` for them.
    * @throws {Error} if the term ends first.
    */
   async append(commands: readonly Command[], author?: object): Promise<readonly Applied[]> {
     if (commands.length === 0) return [];
-    const encoded = commands.map((command) => this.encode(command));
+    const encoded = commands.map(encodeCommand);
     for (let tries = 0; tries < triesMax && !this.#isStopped; tries += 1) {
       const first = this.member.propose(encoded);
       if (first !== undefined) {

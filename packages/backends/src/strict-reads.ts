@@ -1,5 +1,5 @@
 import { type Clock, encodeCommand, type OfferedWrite, type ServingNode } from "@meridian/serving";
-import { areNested, isWithin, type Lacking, type Tree } from "@meridian/tree";
+import { areNested, isWithin, type Tree } from "@meridian/tree";
 import { RecordReader } from "./authority/authority-record.ts";
 import { ownStore, type RootPlan } from "./root-plan.ts";
 
@@ -9,7 +9,6 @@ export interface ReadingMember {
   readonly clock: Clock;
   readonly random: () => number;
   readonly tree: () => Tree;
-  readonly lacking: () => Lacking;
   /** The log's own read barrier, which ignores backends. */
   readonly barrier: (deadlineAtMs: number, done: (passed: boolean) => void) => void;
   readonly submit: (write: OfferedWrite) => boolean;
@@ -83,7 +82,7 @@ export class StrictReads {
   }
 
   #round(top: string, readers: readonly Reader[]): void {
-    const { clock, random, lacking, submit } = this.#member;
+    const { clock, random, submit } = this.#member;
     this.#next.set(top, []);
     const end = (passed: boolean, reason?: string): void => {
       const isOver = (reader: Reader): boolean => {
@@ -108,7 +107,7 @@ export class StrictReads {
     };
     const isTaken = submit({
       ...issued,
-      bytes: encodeCommand({ ...issued, ...rest, operation }, lacking()),
+      bytes: encodeCommand({ ...issued, ...rest, operation }),
       deadlineAtMs: clock.nowMs() + roundMs,
       repeatable: true,
       done: (outcome) => {

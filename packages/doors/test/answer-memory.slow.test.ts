@@ -91,7 +91,7 @@ function inSession(
 ) {
   const frames: IServerFrame[] = [];
   const stream = channel.session({ onFrame: (frame) => frames.push(frame), onClose() {} });
-  stream.send({ hello: {}, requests: [{ id: 1, ...request }] });
+  stream.send({ hello: { knowsGroups: true }, requests: [{ id: 1, ...request }] });
   return untilAll(() => frames.flatMap(itemsOf));
 }
 

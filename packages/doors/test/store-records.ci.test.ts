@@ -52,7 +52,14 @@ test("no call, event, session or entry of a store's door reaches the next store"
   const secret = Buffer.alloc(16);
   const open = (sessionId: number): (() => string) => {
     let said = "";
-    const hello = { sessionId, secret, create: true, timeoutMs: 60_000, storeId: "first" };
+    const hello = {
+      knowsGroups: true,
+      sessionId,
+      secret,
+      create: true,
+      timeoutMs: 60_000,
+      storeId: "first",
+    };
     const onFrame = (frame: object): void => void (said += JSON.stringify(frame));
     channel.session({ onFrame, onClose: () => {} }).send({ hello: { ...hello, store: root } });
     return () => said;

@@ -228,7 +228,7 @@ export class EdgeObserver implements ServingNode {
       changes: { follow: (stream, caller) => this.#feed.accept(stream, caller) },
       admin: {
         status: () => prepareDigest(this.tree, clock).then(() => this.status()),
-        topology: (_, withGroups) => topologyResponse(this.topology, this.tree, withGroups),
+        topology: () => topologyResponse(this.topology, this.tree),
         transferLeadership: () => {
           throw new MeridianError("UNSUPPORTED", "an edge has no leadership to transfer");
         },

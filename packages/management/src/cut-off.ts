@@ -50,7 +50,7 @@ export function guardedZones(zones: ZoneHandlers, standing: Standing): ZoneHandl
       const outage = isPath ? outageOf(standing, owner()) : undefined;
       if (outage === undefined) return zones.list(request, caller);
       if (!hasMirror()) throw outage;
-      const { zones: known = [] } = topologyResponse([], node.tree, true);
+      const { zones: known = [] } = topologyResponse([], node.tree);
       const all = known.map((zone) => ({ ...zone, prefix: zone.prefix ?? "" }));
       const found = request.path === "" ? all : [zoneOf(all, request.path) ?? []].flat();
       const ageMs = Math.min(Math.ceil(node.ageMs(owner())), ageMaxMs);

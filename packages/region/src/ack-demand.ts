@@ -57,9 +57,8 @@ export class AckDemand {
     }
     for (const [region, position] of taken) {
       if (position.incarnation !== tree.incarnation || position.index < this.#index) continue;
-      // A leader that runs an earlier release does not name the table.
       const holders =
-        this.#holdersUnder.get(position.zonesSeen || zonesSeen) ?? this.#holdersAlike(position);
+        this.#holdersUnder.get(position.zonesSeen ?? zonesSeen) ?? this.#holdersAlike(position);
       if (holders?.includes(region) !== true || this.#keepers.has(region)) continue;
       // A lagging member may have yet to apply the return that discards an eventual write.
       this.#keepers.set(region, this.#isEventual ? position.index : 0);

@@ -12,14 +12,7 @@ import {
 } from "@meridian/replica";
 import { every, inStep, type Pipeline, RemoteTree } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
-import {
-  absencesPath,
-  globalCluster,
-  lackingFor,
-  type Tree,
-  zonesAdopted,
-  zonesPath,
-} from "@meridian/tree";
+import { absencesPath, globalCluster, type Tree, zonesAdopted, zonesPath } from "@meridian/tree";
 import { Command } from "@meridian/wire";
 import {
   observePeriodMs,
@@ -222,23 +215,10 @@ export class RegionalMember {
     this.#pulling = new Map();
   }
 
-  /**
-   * Whether some members run a release that keeps all tombstones and does not track absent regions.
-   */
-  get #isBehind(): boolean {
-    return lackingFor({ kind: "forget", seen: [] }, this.member.lacking) !== undefined;
-  }
-
-  /** Whether some members run a release in which the system tables and `/` have the same owner. */
-  get #isGrowthUnread(): boolean {
-    return this.member.lacking.has("growth");
-  }
-
   /** Drops the tombstones in eventual zones that all regions have seen. */
   #forgetDeletions(nowMs: number): void {
     const { replica, tree } = this.member;
     if (tree.tombstoneCount === 0 || nowMs - this.#forgotAtMs < forgetPeriodMs) return;
-    if (this.#isBehind) return;
     this.#forgotAtMs = nowMs;
     const without = this.#attendance?.absent ?? [];
     const { clock, retention = defaultRetention } = this.#options;
@@ -283,7 +263,7 @@ export class RegionalMember {
     }
     const others = [...this.#pullers].filter(([cluster]) => !tree.isGroup(cluster));
     const nowMs = this.#options.clock.nowMs();
-    const taken = this.#taken.look(this.member, others, nowMs);
+    const taken = this.#taken.look(tree, others, nowMs);
     const isSame = taken.every(({ index, zonesSeen, zonesCompared }, at) => {
       return (
         index === before[at]?.index &&
@@ -361,7 +341,7 @@ export class RegionalMember {
     this.#isReturning = tree.absences.some(({ region, state }) => {
       return region === place.region && state === "returning";
     });
-    if (this.#attendance === undefined || this.#isBehind) return;
+    if (this.#attendance === undefined) return;
     this.#attendance.observe();
     this.#adjustPullers();
   }
@@ -416,6 +396,6 @@ export class RegionalMember {
     replica.contact.partitionState = partitionStates.indexOf(this.#monitor.state);
     if (event !== undefined) log.warn(event, "partition state changed");
     this.#settler?.wake();
-    if (!this.#isGrowthUnread) this.#handover?.look();
+    this.#handover?.look();
   }
 }

@@ -118,24 +118,6 @@ test("a table that asks for more regions than there are is refused", async () =>
   }
 });
 
-test("regions of an earlier release acknowledge writes, but none after a takeover", async () => {
-  const { scene, global, home } = await startFleet(9, { acks: 1 }, true);
-  const [client, operator] = [await clientOf(scene, home, 2), await clientOf(scene, global, 3)];
-  const kept = client.create("/regions/eu-west/kept");
-  await scene.answered(kept);
-  expect(codeOf(kept)).toBe("");
-  scene.link(home.names, global.names, { cut: true });
-  const index = kept.response?.index;
-  const moved = { from: "eu-west", incarnation: 1, index, since: 0, fence: 0, isLost: true };
-  const taken = { prefix: "/regions/eu-west", consistency: "regional", home: "apac", moved };
-  const zones = [...(global.leader?.tree.zonesInForce ?? []), taken];
-  await scene.answered(operator.set("/meridian/zones", JSON.stringify(zones)));
-  await scene.run(1_000);
-  const lost = client.write({ create: { path: "/regions/eu-west/lost" }, deadlineMs: 3_000 });
-  await scene.answered(lost);
-  expect(codeOf(lost)).toBe("UNKNOWN");
-});
-
 test("a member that answers for a write with a ticket waits for the acks too", async () => {
   const { scene, home, others } = await startFleet(1, { acks: 1 });
   const leader = await home.led();

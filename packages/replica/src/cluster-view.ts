@@ -5,7 +5,7 @@ import type { Replica } from "./replica.ts";
 
 /** The parts of a group member that a view exposes. */
 type ViewedMember = ServingNode &
-  Pick<ClusterView, "ready" | "others" | "topology" | "lacking" | "platform"> & {
+  Pick<ClusterView, "ready" | "others" | "topology" | "platform"> & {
     readonly replica: Replica;
     readonly health: { readonly capacity: Pick<ClusterView, "memoryRoomBytes"> };
   };
@@ -38,9 +38,6 @@ export function viewOf(member: ViewedMember): ClusterView {
     },
     get isWithheld() {
       return member.isWithheld === true;
-    },
-    get lacking() {
-      return member.lacking;
     },
     get growthRefusal() {
       return member.growthRefusal;

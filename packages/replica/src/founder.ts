@@ -54,7 +54,7 @@ export class Founder {
     const { tree } = replica;
     const { leader } = replica.soft;
     const isFollower = leader !== undefined && leader !== this.#options.place.node;
-    if (!isFollower && (!replica.isSettled || replica.lacking().has("growth"))) return;
+    if (!isFollower && !replica.isSettled) return;
     this.#grown = { term, list: tree.regionList };
     if (isFollower) return;
     const regions = topologyWith(this.#options.topology, tree.regionList)

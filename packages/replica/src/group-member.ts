@@ -1,7 +1,7 @@
 import { type Configuration, membersOf, votersOf } from "@meridian/consensus";
 import { PlatformWork, TableWriter } from "@meridian/control";
 import type { Caller, PeerMember, Services } from "@meridian/transport";
-import { type Lacking, platformOf, type Position, type Tree } from "@meridian/tree";
+import { platformOf, type Position, type Tree } from "@meridian/tree";
 import {
   type Encodable,
   type IBackendAge,
@@ -37,6 +37,7 @@ import { SitePace } from "./health/site-pace.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
+import type { Lacking } from "./membership/abilities.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { RaftMembership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
@@ -140,7 +141,7 @@ export class GroupMember implements ServingNode {
     this.work = operate && new PlatformWork({ ...parts, pipeline: this.sessions.pipeline });
     const streams = () => this.sessions.streams();
     this.#balance = operate && new ReaderBalance({ ...parts, streams, operate });
-    this.#abilities = new ClusterAbilities(this.replica, options.configuration);
+    this.#abilities = new ClusterAbilities(this.replica, options.configuration, options.log);
     this.#membership = new RaftMembership(this.replica, {
       ...options,
       leader: this.leaderHeard,
@@ -275,6 +276,11 @@ export class GroupMember implements ServingNode {
 
   get lacking(): Lacking {
     return this.#abilities.lacking;
+  }
+
+  /** See `ClusterAbilities`. */
+  get namedOnly(): AbortSignal {
+    return this.#abilities.namedOnly;
   }
 
   /** The platform's ID, or "" until the tree contains it. */
@@ -454,8 +460,7 @@ export class GroupMember implements ServingNode {
         await prepareDigest(this.tree, this.clock);
         return { ...this.status(), backups: backupsFor(this, caller) };
       },
-      topology: (_: Caller, withGroups?: boolean) =>
-        topologyResponse(this.topology, this.tree, withGroups),
+      topology: () => topologyResponse(this.topology, this.tree),
       transferLeadership: this.#transfer.transfer.bind(this.#transfer),
       membership: this.#membership,
     };

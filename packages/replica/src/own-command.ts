@@ -7,7 +7,7 @@ const deadlineMs = 10_000;
 
 /**
  * Commits an operation in a member's own name, and returns its index. `subject` names it in errors.
- * @throws {MeridianError} UNSUPPORTED if it needs a finalized upgrade; UNKNOWN if the commit is not
+ * @throws {MeridianError} UNKNOWN if the commit is not
  * confirmed in time.
  */
 export async function commitOwn(

@@ -11,7 +11,7 @@ import {
   type Status,
 } from "@meridian/consensus";
 import { invariant, type PeerTransport, type TakenPosition } from "@meridian/transport";
-import type { Command, Lacking, Tree } from "@meridian/tree";
+import type { Command, Tree } from "@meridian/tree";
 import { encodeCommand, every, inStep, type OfferedWrite } from "@meridian/serving";
 import type { ISettleMark } from "@meridian/wire";
 import { Applier } from "./applier.ts";
@@ -24,7 +24,8 @@ import { LeaderWatch } from "./leadership/leader-watch.ts";
 import { PromiseRecord } from "./leadership/promise-record.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
-import { checkReadable } from "./membership/abilities-note.ts";
+import type { Lacking } from "./membership/abilities.ts";
+import { checkReadable, isOutdated } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import type { CountedPeers } from "./peers/counted-peers.ts";
 import { type LeaderNotice, PeerOutbox } from "./peers/peer-outbox.ts";
@@ -88,6 +89,8 @@ export class Replica {
   lacking: () => Lacking = () => new Set();
   /** Whether the cluster's bootstrap command is in the log. Writes are held back until then. */
   isFounded: () => boolean = () => true;
+  /** Whether `configuration` is outdated. No command is proposed then; see `ClusterAbilities`. */
+  isOutdated = false;
   /** The platform's ID, or "" while it is unknown. */
   platform: () => string = () => "";
   /** The arbiter of writes. If undefined, all writes are appended directly to the log. */
@@ -114,6 +117,8 @@ export class Replica {
     checkReadable(status.configuration);
     this.configuration = this.#raft.configurationAt(status.appliedIndex) ?? status.configuration;
     this.departed = departedFrom(this.configuration);
+    this.isOutdated =
+      this.configuration !== options.configuration && isOutdated(this.configuration);
     storage.values.parks = isInlineUnder(this.configuration);
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
@@ -192,7 +197,6 @@ export class Replica {
       clock: this.#options.clock,
       tree: () => this.#applier.tree,
       liveness: this.contact.liveness,
-      lacking: () => this.lacking(),
       // A new leader's tree may lack the entry that has cleared a lease's checkpoint.
       term: () =>
         this.isSettled && !this.#applier.restoring && !this.#turns.isIdle
@@ -261,9 +265,9 @@ export class Replica {
     return this.#soft.role === "leader";
   }
 
-  /** Whether this member is the leader and has applied all entries from earlier terms. */
+  /** Whether this member is the leader, has applied all entries of earlier terms, and may act. */
   get isSettled(): boolean {
-    return this.isLeader && this.#applier.appliedTerm === this.#soft.term;
+    return this.isLeader && this.#applier.appliedTerm === this.#soft.term && !this.isOutdated;
   }
 
   /** See `ServingNode.isOvertaken`. */
@@ -356,15 +360,13 @@ export class Replica {
    * this member leads, or undefined if it is not the leader or has too much uncommitted data.
    */
   propose(command: Command): number | undefined {
-    return this.proposeBytes(encodeCommand(command, this.lacking()));
+    return this.proposeBytes(encodeCommand(command));
   }
 
   /** Like `propose`, but atomically proposes encoded commands. Returns the index of the first. */
   proposeBytes(...commands: readonly Uint8Array[]): number | undefined {
-    if (this.#persister.stalled) return undefined;
-    const outcome = this.#raft.propose(
-      permittedCommands(commands, this.#applier.tree, this.lacking()),
-    );
+    if (this.#persister.stalled || this.isOutdated) return undefined;
+    const outcome = this.#raft.propose(permittedCommands(commands, this.#applier.tree));
     this.#turns.wake();
     return outcome.accepted ? outcome.index : undefined;
   }
@@ -540,6 +542,7 @@ export class Replica {
     if (configuration === this.configuration) return;
     this.configuration = configuration;
     this.departed = departedFrom(configuration);
+    this.isOutdated = configuration !== this.#options.configuration && isOutdated(configuration);
     this.#options.storage.values.parks = isInlineUnder(configuration);
   }
 
@@ -570,9 +573,9 @@ export class Replica {
     else this.#outbox.liveness(leader, this.contact.report(this.#applier.tree.appliedIndex));
   }
 
-  /** See `Raft.reportClients`. Earlier releases take the leader to know of every commit. */
+  /** See `Raft.reportClients`. */
   #reportClients(): void {
-    if (!this.isLeader && !this.lacking().has("site-commits")) this.#raft.reportClients();
+    if (!this.isLeader) this.#raft.reportClients();
   }
 
   #sweep(): void {

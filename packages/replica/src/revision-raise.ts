@@ -1,5 +1,5 @@
 import type { Clock, Pipeline, ServingNode } from "@meridian/serving";
-import { lackingFor, revisionMax, shownAt } from "@meridian/tree";
+import { revisionMax, shownAt } from "@meridian/tree";
 import { type Encodable, type IRaiseRevisionsResponse, MeridianError } from "@meridian/wire";
 import { commitOwn } from "./own-command.ts";
 import type { Replica } from "./replica.ts";
@@ -9,8 +9,8 @@ const abandonedEntries = 2 ** 26;
 
 /**
  * Makes a cluster's doors report revisions and zxids that exceed those of another system.
- * @throws {MeridianError} BAD_ARGUMENTS if the value exceeds `revisionMax`; UNSUPPORTED before an
- * upgrade is finalized; UNKNOWN if the commit is not confirmed in time.
+ * @throws {MeridianError} BAD_ARGUMENTS if the value exceeds `revisionMax`; UNKNOWN if the
+ * commit is not confirmed in time.
  */
 export async function raiseRevisions(
   member: Pick<ServingNode, "place" | "tree"> & { readonly clock: Clock },
@@ -38,7 +38,6 @@ export function raisePastFork(member: {
   const { replica, clock } = member;
   const above = shownAt(replica.tree.jumps, replica.lastIndex) + abandonedEntries;
   const operation = { kind: "raise-revisions", above } as const;
-  if (lackingFor(operation, replica.lacking()) !== undefined) return false;
   const unnumbered = { session: 0, sequence: 0, acknowledged: 0, identities: [] };
   const timeMs = Math.floor(clock.wallMs());
   return replica.propose({ ...unnumbered, timeMs, operation }) !== undefined;

@@ -109,7 +109,6 @@ export {
   withTable,
   zonesIn,
 } from "./writes/table-write.ts";
-export { refuseLacking } from "./writes/write-check.ts";
 export {
   faultOfGroupSites,
   faultOfSites,

@@ -1,4 +1,4 @@
-import type { Lacking, Position, Tree } from "@meridian/tree";
+import type { Position, Tree } from "@meridian/tree";
 import type { Encodable, IBackendAge, IRequest, IResponse, IWriteTicket } from "@meridian/wire";
 import type { OtherClusters } from "./clusters/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
@@ -75,10 +75,6 @@ export interface ServingNode {
    * node that cannot reach it sends nothing that a client would treat as a keep-alive.
    */
   readonly vouches: boolean;
-  /**
-   * Log formats that some member of the cluster may be unable to read. By default, there are none.
-   */
-  readonly lacking?: Lacking;
   /**
    * Why the cluster rejects writes that add data (disk or memory is full). Undefined if it accepts
    * them.

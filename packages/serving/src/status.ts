@@ -9,7 +9,6 @@ import {
 } from "@meridian/wire";
 import { type Clock, inTurn } from "./clock.ts";
 import type { TopologyNode } from "./topology.ts";
-import { topologyWithoutGroups } from "./earlier-clients.ts";
 import { refuseVerb } from "./access/visibility.ts";
 
 /** Delay of a process's event loop over the last minute or two, in microseconds. */
@@ -92,9 +91,7 @@ export function ownAgeMs(node: {
 export function topologyResponse(
   nodes: readonly TopologyNode[],
   tree: Tree,
-  withGroups: boolean = true,
 ): Encodable<ITopologyResponse> {
-  if (!withGroups) return topologyWithoutGroups(topologyResponse(nodes, tree));
   const { zones, version } = tree.zones();
   return {
     nodes: nodes.map((node) => ({ ...node, tier: tiers[node.role] })),

@@ -10,19 +10,19 @@ function multiOf(length: number) {
   const earlier = { operations: Array.from({ length }, () => ({ check })) };
   return {
     command: { ...issued, operation: { kind: "multi", operations } as const },
-    /** The encoding used by releases without the `sizes` ability. */
+    /** The encoding used by the first release. */
     earlier: Command.encode({ ...issued, multi: earlier }),
   };
 }
 
-test("a command within the first bounds is written as every release reads it", () => {
+test("a command within the first bounds needs no mark", () => {
   const { command, earlier } = multiOf(128);
-  expect(Buffer.compare(encodeCommand(command, new Set(["conflicts"])), earlier)).toBe(0);
+  expect(Buffer.compare(encodeCommand({ ...command, hasEarlierMerges: true }), earlier)).toBe(0);
 });
 
 test("a larger command is judged by the bounds of the release that wrote it", () => {
   const { command, earlier } = multiOf(129);
   expect(decodeCommand(earlier).hasFirstBounds).toBe(true);
   expect(decodeCommand(encodeCommand(command)).hasFirstBounds).toBeUndefined();
-  expect(Buffer.compare(encodeCommand(command, new Set(["sizes", "conflicts"])), earlier)).toBe(0);
+  expect(Buffer.compare(encodeCommand(decodeCommand(earlier)), earlier)).toBe(0);
 });

@@ -275,7 +275,7 @@ export interface DebugHandlers {
 /** The handlers of the Admin service. */
 export interface AdminHandlers {
   status(caller: Caller): Eventually<Encodable<IStatusResponse>>;
-  topology(caller: Caller, withGroups?: boolean): Eventually<Encodable<ITopologyResponse>>;
+  topology(caller: Caller): Eventually<Encodable<ITopologyResponse>>;
   transferLeadership(
     request: ITransferLeadershipRequest,
     caller: Caller,

@@ -100,12 +100,3 @@ test("heartbeats overtake a large value that only the operating system still hol
   expect(await peer.send(9_000, beat)).toEqual({ usual: [], pulse: ["heartbeat"] });
   expect(await peer.send(1_000, beat)).toEqual({ usual: ["heartbeat"], pulse: [] });
 });
-
-test("a peer of an earlier release gets everything on the main stream", async () => {
-  const peer = new SlowPeer();
-  await peer.send(0, beat);
-  peer.waitingBytes = 1_000_000;
-  await peer.send(200, beat);
-  peer.refusePulse();
-  expect(await peer.send(200, beat)).toEqual({ usual: ["heartbeat"], pulse: [] });
-});

@@ -29,7 +29,7 @@ export const bounds: Bounds = {
 };
 
 /**
- * The limits in releases without the `sizes` ability. Their logs contain commands that were refused
+ * The limits of the first release. Its logs contain commands that were refused
  * under these limits.
  */
 export const firstBounds: Bounds = {
@@ -66,7 +66,7 @@ export function exceedsFirstBounds(operation: Operation | NodeOperation | ValueO
   return dataBytes > firstBounds.dataBytesMax || isLong(path);
 }
 
-/** Whether any change has a path that is too long for releases without the `sizes` ability. */
+/** Whether any change has a path that is too long for `firstBounds`. */
 export function hasLongPath(changes: readonly Pick<Change, "path">[]): boolean {
   return changes.some(({ path }) => isLong(path));
 }

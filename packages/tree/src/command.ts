@@ -2,6 +2,7 @@ import type { Layout } from "@meridian/zones";
 import type { BackupReport } from "./backups/backup-records.ts";
 import type { Decided } from "./authority/decided.ts";
 import type { Change, Position, RangePart, Transaction } from "./change.ts";
+import type { EntryRules } from "./earlier/entry-rules.ts";
 import type { Settlement } from "./provisional/provisional-writes.ts";
 import type { WriteIdentity } from "./provisional/write-identities.ts";
 import type { AccessList } from "./nodes/access-list.ts";
@@ -16,7 +17,7 @@ import type { Numbering } from "./authority/numbering.ts";
  * One committed command. Its outcome depends only on the command and the tree, never on a clock or
  * on randomness. The tree keeps the command's data, so the caller must not modify it afterwards.
  */
-export interface Command {
+export interface Command extends EntryRules {
   /** Session that issued the command, or 0 for none. */
   readonly session: number;
   /**
@@ -45,51 +46,6 @@ export interface Command {
    * hybrid logical clock.
    */
   readonly timeMs: number;
-  /**
-   * Whether the command was written by a release without the `sizes` ability, in which case that
-   * release's limits apply. Defaults to false.
-   */
-  readonly hasFirstBounds?: boolean;
-  /**
-   * Whether a release without the `conflicts` ability wrote the command, or must be able to apply
-   * it. If so, a delete loses to every concurrent write, except under `lww`, and a provisional
-   * write does not record its condition. Defaults to false.
-   */
-  readonly hasEarlierMerges?: boolean;
-  /**
-   * For a multi that applies differences: whether a release without the `bounded-sums` ability
-   * wrote it, or must be able to apply it. If so, a counter may leave its range. Defaults to false.
-   */
-  readonly hasUnboundedSums?: boolean;
-  /**
-   * For a create with `parents`, also in a multi: whether a release without the `guarded-ancestors`
-   * ability wrote it, or must be able to apply it. If so, no ACL keeps it from creating ancestors.
-   * Defaults to false.
-   */
-  readonly hasUnguardedAncestors?: boolean;
-  /**
-   * For a provisional write: whether a release without the `write-identities` ability wrote it, or
-   * must be able to apply it. If so, a znode has only the children that the mirror shows, and the
-   * ancestors that the write creates stay absent until it settles. Defaults to false.
-   */
-  readonly hasMirroredParents?: boolean;
-  /**
-   * For a command that brings a zone table: whether it may leave a moved store's nodes for `reap`
-   * commands to drop. The codec or a puller sets it if every member has `stepped-drops`. Defaults
-   * to false.
-   */
-  readonly dropsInSteps?: boolean;
-  /**
-   * For a part of a copy: whether it replaces a node that lags only in its sequence counter. A
-   * puller sets it if every member has `copied-counters`. Defaults to false.
-   */
-  readonly copiesCounters?: boolean;
-  /**
-   * Whether access control lists match the client's IPv6 address as a number, and so by network.
-   * Releases without the `ipv6-lists` ability match only its text. Encoding for the log sets this.
-   * Defaults to false.
-   */
-  readonly parsesIpv6?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
   /**
@@ -367,7 +323,7 @@ export type Operation =
       /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
       readonly uncopied?: readonly string[];
       readonly replaces?: boolean;
-      /** Whether `applyAmidCopy` guards writes. It needs the `guarded-copies` ability. */
+      /** Whether `applyAmidCopy` guards writes. Old entries lack it. */
       readonly guardsWrites?: boolean;
       /**
        * Number of the range in its snapshot, from 1. Numbered ranges count only in order, and take

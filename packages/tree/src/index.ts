@@ -25,16 +25,7 @@ export { formerBackendsPath, migrationRecordPath } from "./authority/move-record
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";
-export {
-  abilities,
-  type Ability,
-  type Lacking,
-  guardsAncestors,
-  hasDifferences,
-  lackingFor,
-  makesAncestors,
-  readableBy,
-} from "./abilities.ts";
+export type { EntryRules } from "./earlier/entry-rules.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
 export {
   heapBytesOf as accessBytesOf,

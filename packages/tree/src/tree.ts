@@ -1,4 +1,3 @@
-import type { Layout } from "@meridian/zones";
 import { applyCommand } from "./apply-command.ts";
 import { type Rehearse, rehearse } from "./authority/rehearsal.ts";
 import type { Change, Position, Transaction } from "./change.ts";
@@ -7,8 +6,6 @@ import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
-import { refuseAncestors } from "./access/ancestor-access.ts";
-import { refuseLayout } from "./zones/layout-check.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
 import type { TreeOptions } from "./tree-options.ts";
@@ -178,16 +175,6 @@ export class Tree extends PlacementView {
   /** Returns the refusal of a write that would damage a record below `/meridian`. */
   refuseRecordWrite(operation: Operation, writer: Writer): RecordRefusal | undefined {
     return refuseRecordWrite(this.#state, operation, writer);
-  }
-
-  /** Returns the refusal of a write that would create ancestors where an ACL denies that. */
-  refuseAncestors(operation: Operation, writer: Writer): RecordRefusal | undefined {
-    return refuseAncestors(this.#state, operation, writer);
-  }
-
-  /** Returns the refusal of a write that assumes another layout than its zone has now. */
-  refuseLayout(operation: Operation, layout: Layout): Failure | undefined {
-    return refuseLayout(this.#state, { operation, layout });
   }
 
   /** Whether a write might exceed a quota now, without false negatives. `foresee` is exact. */

@@ -1,13 +1,6 @@
 import { expect, test } from "vitest";
 import { jumpsAbove } from "../src/authority/jumps.ts";
-import {
-  indexUpTo,
-  type Jumps,
-  type Lacking,
-  readableBy,
-  revisionMax,
-  shownAt,
-} from "../src/index.ts";
+import { indexUpTo, type Jumps, revisionMax, shownAt } from "../src/index.ts";
 import { Cluster } from "./support/cluster.ts";
 import { pick, seeded } from "./support/random.ts";
 
@@ -82,17 +75,17 @@ test("a mirror's numbering only grows, and is part of snapshots and of the diges
   expect([numberings.of("global", 2), told.tree.digest()]).toEqual([undefined, digest]);
 });
 
-test("a backend's versions never lower a node's, and wait for every member's upgrade", () => {
+test("a backend's versions never lower a node's", () => {
   const { tree } = new Cluster("us");
   const path = "/regions/us/a";
-  const put = (version: number, lacking: Lacking = new Set()): number | undefined => {
+  const put = (version: number): number | undefined => {
     const versions = [{ path, version }];
     const decided = { root: "/regions/us", number: 1, revision: 0, sequences: [], versions };
     const operations = [{ kind: "put", path, data: new Uint8Array(1), owner: 0 }] as const;
     const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, decided };
-    const command = readableBy({ ...issued, operation: { kind: "values", operations } }, lacking);
+    const command = { ...issued, operation: { kind: "values", operations } } as const;
     return tree.apply(tree.appliedIndex + 1, 1, command).transactions[0]?.changes.at(-1)?.stat
       .version;
   };
-  expect([put(7), put(20), put(3), put(90, new Set(["versions"]))]).toEqual([7, 20, 21, 22]);
+  expect([put(7), put(20), put(3)]).toEqual([7, 20, 21]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Lacking, lackingFor, mayHold, parseZones, type Tree } from "../src/index.ts";
+import { mayHold, parseZones, type Tree } from "../src/index.ts";
 import { text } from "./support/bytes.ts";
 import { Cluster, codeOf, recordsOf, set, type ZoneDraft, zones } from "./support/cluster.ts";
 import { readSince } from "./support/reading.ts";
@@ -104,13 +104,12 @@ test("what was on its way when the restriction came is dropped, also from the lo
 });
 
 /** A stand-in that us has queued for a write in /eu, and a table that has overtaken it. */
-function overtaken(table: readonly ZoneDraft[], lacking?: Lacking) {
+function overtaken(table: readonly ZoneDraft[]) {
   const { global, away } = platform(closed);
   const write = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
-  const standIn = away.tree.standInFor({ ...write, operation: set("/eu/s3cret", secret) }, lacking);
+  const standIn = away.tree.standInFor({ ...write, operation: set("/eu/s3cret", secret) });
   if (standIn === undefined) throw new Error("us may not hold the write");
   expect(JSON.stringify(standIn)).not.toContain(secret);
-  expect(lacking && lackingFor(standIn.operation, lacking)).toBeUndefined();
   expect(codeOf(away.apply(standIn.operation, standIn))).toBe("MOVED");
   global.setZones(table);
   away.pull(global);
@@ -127,12 +126,6 @@ test.each([
 ])("a stand-in is refused with MOVED and changes nothing, even if its zone %s", (_, table) => {
   const { away, code } = overtaken(table);
   expect(code).toBe("MOVED");
-  expect(away.tree.get("/eu")).toBeDefined();
-});
-
-test("a stand-in for members that cannot read a refusal never deletes a node", () => {
-  const { away, code } = overtaken(merged, new Set(["authorities"]));
-  expect(code).not.toBe("");
   expect(away.tree.get("/eu")).toBeDefined();
 });
 

@@ -15,7 +15,7 @@ import {
 import { openStreams, unfinishedMessage } from "./grpc-streams.ts";
 
 const region = "local";
-const hello = { sessionId: 0, secret: new Uint8Array(0), region };
+const hello = { knowsGroups: true, sessionId: 0, secret: new Uint8Array(0), region };
 const sessionPath = CoordinationService.session.path;
 const path = root + largeKey;
 /** A session allows at most 16,000 outstanding requests, so the reads use several sessions. */

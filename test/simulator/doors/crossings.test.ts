@@ -124,13 +124,6 @@ test("callers go to the leader while their site's voter is down, and return to i
   expect(await countAll(2)).toEqual({});
 });
 
-test("a leader gives no permit until the upgrade is finalized", async () => {
-  const stage = await platform(1, "global");
-  stage.leader.member.replica.lacking = () => new Set(["site-commits"]);
-  const countAll = await connect(stage);
-  expect(await countAll(4)).toEqual({});
-});
-
 test("the leader's compares see a put that a follower has just acknowledged", async () => {
   const { scene, leader, node } = await platform(1, "global");
   const [near, far] = [leader, node].map((at) => new EtcdClient(at.openEtcd(), false));

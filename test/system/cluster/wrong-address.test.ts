@@ -14,7 +14,7 @@ test("a member neither opens nor denies a session that is meant for another clus
     new Promise<IServerFrame>((onFrame) => {
       const session = { sessionId: 7, secret: Buffer.alloc(16, 1), timeoutMs: 30_000, create };
       const stream = channel.session({ onFrame, onClose: () => undefined });
-      stream.send({ hello: { ...session, cluster: name } });
+      stream.send({ hello: { knowsGroups: true, ...session, cluster: name } });
     });
   try {
     for (const create of [true, false]) {

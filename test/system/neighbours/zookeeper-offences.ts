@@ -167,7 +167,9 @@ function stream(
     });
     const sessionId = hasSession ? process.pid * 1_000 + (lastSession += 1) : 0;
     const secret = Buffer.alloc(16, 1);
-    frames.send({ hello: { sessionId, secret, timeoutMs: 4_000, create: true } });
+    frames.send({
+      hello: { knowsGroups: true, sessionId, secret, timeoutMs: 4_000, create: true },
+    });
   });
 }
 

@@ -1,3 +1,4 @@
+import { encodeCommand } from "@meridian/serving";
 import type { Session } from "@meridian/tree";
 import type { BackendLink } from "../backend-link.ts";
 import type { Gate } from "../gate/gate.ts";
@@ -93,7 +94,7 @@ export class LeaseKeeper {
     const sessions = due.map(({ id }) => id);
     const command = log.commandOf({ kind: "expire-sessions", sessions, term, isWhole: true });
     if (sessions.length === 0 || !this.#gate.permits(command)) return [];
-    return log.member.propose([log.encode(command)]) === undefined ? [] : sessions;
+    return log.member.propose([encodeCommand(command)]) === undefined ? [] : sessions;
   }
 
   /**
@@ -116,7 +117,7 @@ export class LeaseKeeper {
       isNewEpoch: false,
     } as const;
     // Without this entry, a later leader overestimates the leases' age, which is safe.
-    log.member.propose([log.encode(log.commandOf(operation))]);
+    log.member.propose([encodeCommand(log.commandOf(operation))]);
     return sessions.filter(({ timeoutMs }) => timeoutMs > link.backend.leaseMs(timeoutMs));
   }
 

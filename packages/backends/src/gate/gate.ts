@@ -1,5 +1,5 @@
 import type { Arbiter } from "@meridian/replica";
-import { decodeCommand } from "@meridian/serving";
+import { decodeCommand, encodeCommand } from "@meridian/serving";
 import type { Applied, Command, Result } from "@meridian/tree";
 import type { RegionLog } from "../region-log.ts";
 import { Footprint } from "./footprint.ts";
@@ -73,7 +73,7 @@ export class Gate implements Arbiter {
   /** Submits one of the leader's own commands in the same way as a client's write. */
   submit(command: Command): Promise<Result> {
     return new Promise((done) => {
-      this.#add({ ...offerOf(command, this.#log.encode(command), this.#log.tree), done });
+      this.#add({ ...offerOf(command, encodeCommand(command), this.#log.tree), done });
       this.release();
     });
   }

@@ -1,5 +1,5 @@
 import { decodeCommand, encodeCommand } from "@meridian/serving";
-import { type Command, lackingFor, requestWaitMs, requestWindowMs } from "@meridian/tree";
+import { type Command, requestWaitMs, requestWindowMs } from "@meridian/tree";
 import type { BackendNote } from "../backend.ts";
 import type { Rejection } from "../gate/offer.ts";
 import type { RegionLog } from "../region-log.ts";
@@ -55,11 +55,9 @@ export function missingCommands(
   const oldestMs = member.clock.wallMs() - requestWindowMs - requestWaitMs;
   return pending
     .map((text) => decodeCommand(Buffer.from(text, "base64")))
-    .filter(({ session, sequence, operation, request, timeMs }) => {
-      const isNew =
-        request === undefined
-          ? sequence > (tree.session(session)?.appliedSequence ?? Infinity)
-          : timeMs > oldestMs && tree.requests.get(request.key) === undefined;
-      return isNew && lackingFor(operation, member.lacking()) === undefined;
+    .filter(({ session, sequence, request, timeMs }) => {
+      return request === undefined
+        ? sequence > (tree.session(session)?.appliedSequence ?? Infinity)
+        : timeMs > oldestMs && tree.requests.get(request.key) === undefined;
     });
 }

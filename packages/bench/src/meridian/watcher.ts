@@ -85,7 +85,9 @@ class Watcher {
       }
     });
     const hello = { sessionId: randomInt(1, sessionIdMax), secret: randomBytes(16), region };
-    this.#frame({ hello: { ...hello, timeoutMs: sessionTimeoutMs, create: true } });
+    this.#frame({
+      hello: { ...hello, timeoutMs: sessionTimeoutMs, create: true, knowsGroups: true },
+    });
   }
 
   /** Sends a heartbeat. */

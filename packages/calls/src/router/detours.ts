@@ -31,9 +31,9 @@ export function withDetours(
       return { cluster, regions: regions.filter((it) => mayPass(node.tree, cluster, it)) };
     });
   };
-  const withPermitted: typeof admin.topology = async (caller, withGroups) => {
-    const own = await admin.topology(caller, withGroups);
-    return withGroups === false ? own : { ...own, detours: permitted() };
+  const withPermitted: typeof admin.topology = async (caller) => {
+    const own = await admin.topology(caller);
+    return { ...own, detours: permitted() };
   };
   return { ...services, detours, admin: { ...admin, topology: withPermitted } };
 }

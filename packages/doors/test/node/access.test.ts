@@ -14,7 +14,12 @@ async function sessions() {
   let id = 0;
   let sequence = 0;
   for (const [at, { stream }] of [anna, bert].entries()) {
-    const hello = { sessionId: at + 1, secret: Buffer.alloc(16, at), timeoutMs: 60_000 };
+    const hello = {
+      knowsGroups: true,
+      sessionId: at + 1,
+      secret: Buffer.alloc(16, at),
+      timeoutMs: 60_000,
+    };
     stream.send({ hello: { ...hello, create: true } });
   }
   const asked = async (who: typeof anna, request: Encodable<IRequest>) => {

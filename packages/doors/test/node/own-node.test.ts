@@ -4,7 +4,13 @@ import { home, opened, startedNode } from "../support/own-node-scene.ts";
 
 const text = (value: string): Buffer => Buffer.from(value);
 
-const hello = { sessionId: 7, secret: Buffer.alloc(16, 1), timeoutMs: 10_000, create: true };
+const hello = {
+  knowsGroups: true,
+  sessionId: 7,
+  secret: Buffer.alloc(16, 1),
+  timeoutMs: 10_000,
+  create: true,
+};
 
 test("a door writes, reads and watches in a session of its own node", async () => {
   const { scene, node } = await startedNode();

@@ -125,11 +125,8 @@ export class ForcedPromotion {
     return { ...offer, refusal };
   }
 
-  /** Members of earlier releases cannot forward writes in the high terms of an era. */
   #firstTermAfter(term: number): number {
-    const { replica, clock } = this.#options;
-    const least = term + termLead;
-    return replica.lacking().size > 0 ? least : termOfNewEra(least, clock.wallMs());
+    return termOfNewEra(term + termLead, this.#options.clock.wallMs());
   }
 
   #groupFor(

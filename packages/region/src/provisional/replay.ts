@@ -34,8 +34,6 @@ export interface ReplayOptions {
   /** The owner of the nodes. */
   readonly group: string;
   readonly policyOf: (path: string) => ConflictPolicy;
-  /** Whether the owner can apply a write to a counter or a set as a delta. */
-  readonly hasDifferences: boolean;
 }
 
 type Outcome = Omit<Settlement, "index">;
@@ -149,7 +147,7 @@ export class Replay {
     }
     const timeMs = Math.max(ownMs, otherMs);
     this.#apply({ ...write, kind: "set", timeMs }, late.data);
-    if (this.#options.hasDifferences && (conflict === "counter" || conflict === "set")) {
+    if (conflict === "counter" || conflict === "set") {
       // An unconditional write settles even while other clients keep writing the node.
       const set = { path, data: own, version: -1 };
       this.operations.splice(-1, 1, { set, base: { data: base } });

@@ -202,9 +202,7 @@ export class Settler {
     try {
       await owner.write([markerAfter(path, marker, settlements), ...operations]);
     } catch (error) {
-      // The global tier may finalize an upgrade shortly after this region.
-      if (!isFinal(error) || (error.code === "UNSUPPORTED" && operations.some(({ base }) => base)))
-        throw error;
+      if (!isFinal(error)) throw error;
       return this.#refused(writes.slice(0, settlements.length), error);
     }
     this.#written = new Map(
@@ -284,7 +282,6 @@ export class Settler {
       region,
       group: this.#groupOf(writes[0]),
       policyOf: (path) => replica.tree.ownership(path).zone.conflict,
-      hasDifferences: !replica.lacking().has("conflicts"),
     });
     let bytes = 0;
     for (const write of writes) {

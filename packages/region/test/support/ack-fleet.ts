@@ -9,7 +9,6 @@ import {
   Scene,
   SessionClient,
 } from "@meridian/replica/harness";
-import type { OpenFollow } from "@meridian/serving";
 
 const regions = ["eu-west", "us-west", "apac"];
 const plans = ["global", ...regions].map((cluster) => ({ cluster, voters: 3 }));
@@ -22,23 +21,10 @@ export interface Fleet {
   readonly others: readonly Group[];
 }
 
-/** Removes the zone table's version from bookmarks, since earlier releases do not send it. */
-function undated(open: OpenFollow): OpenFollow {
-  return (handler) => {
-    return open({
-      onFrame: ({ bookmark, ...frame }) => {
-        handler.onFrame({ ...frame, bookmark: bookmark && { ...bookmark, zonesSeen: 0 } });
-      },
-      onClose: (error) => handler.onClose(error),
-    });
-  };
-}
-
-function regional(scene: Scene, hearsOldRelease: boolean): Partial<GroupOptions> {
+function regional(scene: Scene): Partial<GroupOptions> {
   return {
     make: (options: GroupMemberOptions): Part => {
-      const open = scene.follow(options.place.node);
-      const follow = hearsOldRelease ? (address: string) => undated(open(address)) : open;
+      const follow = scene.follow(options.place.node);
       const region = new RegionalMember({ ...options, follow });
       const services = () => region.services();
       return { member: region.member, services, stop: () => region.stop() };
@@ -47,17 +33,11 @@ function regional(scene: Scene, hearsOldRelease: boolean): Partial<GroupOptions>
 }
 
 /** Starts regions 40 ms apart. Writes in all zones but /async follow `rules`. */
-export async function startFleet(
-  seed: number,
-  rules: object,
-  hearsOldRelease = false,
-): Promise<Fleet> {
+export async function startFleet(seed: number, rules: object): Promise<Fleet> {
   const scene = new Scene(seed, plans);
   const groups: Group[] = [];
   for (const plan of plans) {
-    groups.push(
-      await scene.group(plan, plan.cluster === "global" ? {} : regional(scene, hearsOldRelease)),
-    );
+    groups.push(await scene.group(plan, plan.cluster === "global" ? {} : regional(scene)));
   }
   for (const group of groups) await group.led();
   const [global, home, ...others] = groups;

@@ -135,10 +135,8 @@ export class Comparison {
   /** Ends a member that has failed. If its log needs a lost value, its next start rebuilds it. */
   fail(error: Error): void {
     const { storage, onFailure } = this.#options;
-    const { node, configuration, lacking, tree } = this.#replica;
-    // Until an upgrade is finalized, the snapshot has the value, and a restart is enough.
-    const hasCopies =
-      new Quorum(configuration).reached((it) => it !== node) && !lacking().has("value-files");
+    const { node, configuration, tree } = this.#replica;
+    const hasCopies = new Quorum(configuration).reached((it) => it !== node);
     const isLoss =
       error instanceof UnreadableValueError &&
       error.isForCommand &&

@@ -1,5 +1,5 @@
 import { decodeCommand, encodeCommand } from "@meridian/serving";
-import type { Lacking, Tree } from "@meridian/tree";
+import type { Tree } from "@meridian/tree";
 
 /**
  * Returns only the commands that the leader's log is allowed to store. The member that accepted a
@@ -8,11 +8,10 @@ import type { Lacking, Tree } from "@meridian/tree";
 export function permittedCommands(
   commands: readonly Uint8Array[],
   tree: Tree,
-  lacking: Lacking,
 ): readonly Uint8Array[] {
   if (!tree.isRestricted) return commands;
   return commands.map((bytes) => {
-    const standIn = tree.standInFor(decodeCommand(bytes), lacking);
-    return standIn === undefined ? bytes : encodeCommand(standIn, lacking);
+    const standIn = tree.standInFor(decodeCommand(bytes));
+    return standIn === undefined ? bytes : encodeCommand(standIn);
   });
 }

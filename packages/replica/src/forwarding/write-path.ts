@@ -1,6 +1,6 @@
 import type { NodeId, Raft, SoftState } from "@meridian/consensus";
 import type { PeerFrame } from "@meridian/transport";
-import type { Lacking, Tree } from "@meridian/tree";
+import type { Tree } from "@meridian/tree";
 import type { IWriteTicket } from "@meridian/wire";
 import type { Fate, OfferedWrite } from "@meridian/serving";
 import { ForwardInbox, type Intake } from "./forward-inbox.ts";
@@ -23,7 +23,7 @@ interface Member {
   readonly arbiter: Arbiter | undefined;
   readonly traced: TracedEntries | undefined;
   isFounded(): boolean;
-  lacking(): Lacking;
+  readonly isOutdated: boolean;
   wake(): void;
 }
 
@@ -172,6 +172,7 @@ export class WritePath {
   readonly #intake = (commands: readonly Uint8Array[], traces?: readonly string[]): Intake => {
     // A leader accepts no writes while its own disk is stalled or the cluster is not bootstrapped.
     if (!this.#member.isFounded() || this.#parts.persister.stalled) return "overloaded";
+    if (this.#member.isOutdated) return "overloaded";
     const { arbiter } = this.#member;
     if (!this.#voided.isEmpty && this.#hasVoided(commands)) {
       const isKept = commands.map((command) => !this.#voided.has(command));
@@ -192,7 +193,7 @@ export class WritePath {
 
   #append(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
     const { raft, applier } = this.#parts;
-    const outcome = raft.propose(permittedCommands(commands, applier.tree, this.#member.lacking()));
+    const outcome = raft.propose(permittedCommands(commands, applier.tree));
     if (!outcome.accepted) return outcome.reason === "overloaded" ? "overloaded" : "refused";
     this.#member.traced?.proposed(outcome.index, traceparents);
     return "accepted";

@@ -134,7 +134,6 @@ export class LeaderContact {
   ) {
     const { tickMs, leaseTicks, stepDownTicks = leaseTicks } = timing;
     this.liveness = new SessionLiveness(stepDownTicks * tickMs);
-    // A successor of an earlier release waits only for one lease.
     this.#mandateMs = Math.min(leaseTicks * tickMs, mandateMaxMs);
     this.#cluster = cluster;
     this.#incarnation = incarnation;

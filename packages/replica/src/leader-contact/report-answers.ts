@@ -23,7 +23,6 @@ export function answerReports(
   for (const [from, report] of member.contact.takeReports()) {
     const { contact, tree, soft } = member;
     if (soft.role !== "leader" || member.hasLeft(from)) continue;
-    // Members of earlier releases ignore `overdueMs`, and expect responses to end after a lease.
     if (!raft.hearsQuorum(timing.leaseTicks)) continue;
     // A follower that commits first knows sessions that this tree is about to get.
     const exists = (session: number): boolean =>

@@ -39,8 +39,6 @@ export class SilenceQuestions {
     if (this.#open.length === 0) return;
     const known = new Map(silences.map(({ session, ms }) => [session, ms]));
     this.#settle(({ session, askedAtMs }) => {
-      // A leader running an earlier release does not report silence, so the session counts as just
-      // renewed.
       if (askedAtMs < reportedAtMs) return known.get(session) ?? 0;
       return Math.floor(askedAtMs) === reportedAtMs ? known.get(session) : undefined;
     });

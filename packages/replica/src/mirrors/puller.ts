@@ -13,7 +13,6 @@ import {
   gapOf,
   hasLongPath,
   Holding,
-  type Lacking,
   type Numbering,
   parseZones,
   type Position,
@@ -27,7 +26,7 @@ import {
   type ISeedRemote,
   type ITransaction,
 } from "@meridian/wire";
-import { hasAuthors, type PulledCommand, rulesFor, withoutNull } from "./pulled-commands.ts";
+import { type PulledCommand, rulesFor } from "./pulled-commands.ts";
 import { RangeRequests } from "./range-requests.ts";
 import { splitAtRewrites } from "./rewritten-keys.ts";
 import type { Replica } from "../replica.ts";
@@ -47,8 +46,6 @@ export interface PullerOptions {
   readonly replaces: boolean;
   readonly replica: Replica;
   readonly settlement?: Settlement;
-  /** Log formats that some member of the region cannot read yet. */
-  readonly lacking: () => Lacking;
   /** Whether the region has no room for changes from other clusters. Defaults to false. */
   readonly isExhausted?: () => boolean;
   /** See `PullingOptions.copyHeldBytesMax`. */
@@ -98,7 +95,7 @@ export class Puller {
    * Whether a snapshot is being applied. The cursor advances only when the snapshot is complete.
    */
   #seeding = false;
-  /** Number of the snapshot's last proposed part, or 0 if its parts are not numbered. */
+  /** Number of the snapshot's last proposed part, or 0 before its first. */
   #part = 0;
   /**
    * How far the origin has replicated other clusters. All its earlier writes are in this region's
@@ -257,8 +254,8 @@ export class Puller {
   /** If the proposal fails, the stream begins again, and so brings the numbering again. */
   #proposeNumbering(): void {
     const numbering = this.#numbering;
-    const { replica, lacking } = this.#options;
-    if (numbering === undefined || lacking().has("handovers")) return;
+    const { replica } = this.#options;
+    if (numbering === undefined) return;
     this.#numbering = undefined;
     if (!replica.tree.authorities.numberings.includes(numbering))
       this.#propose({ numbering }, 0, 0);
@@ -268,15 +265,7 @@ export class Puller {
   #askRanges(): void {
     const { replica, clock } = this.#options;
     if (this.#seeding || !this.connected) return;
-    if (this.#needsWhole) this.#follower.restart("a zone needs a resync");
-    else this.#follower.request(this.#ranges.due(replica.tree, clock.nowMs()));
-  }
-
-  /** Whether a range is lacking, while this cluster's log cannot take its parts yet. */
-  get #needsWhole(): boolean {
-    const { replica, lacking, origin } = this.#options;
-    const isLacking = replica.tree.ranges.lacks.all.some((lack) => lack.origin === origin);
-    return isLacking && lacking().has("handovers") && this.#unapplied.length === 0;
+    this.#follower.request(this.#ranges.due(replica.tree, clock.nowMs()));
   }
 
   /** Asks for the zones that a new table has this cluster store. Call this before `onTurnEnd`. */
@@ -337,7 +326,7 @@ export class Puller {
     if (!isCertain) this.#proposed = this.#cursor();
     const replaces = this.#options.replaces && !this.isCopied;
     const copy = isCertain ? undefined : this.#copy;
-    const isCopying = replaces || copy !== undefined || this.#needsWhole;
+    const isCopying = replaces || copy !== undefined;
     this.#seeding = isCopying;
     this.#copiedAt = replaces ? Infinity : this.#copiedAt;
     // Parts that are still on their way through the log arrive again, and the tree ignores them.
@@ -350,10 +339,8 @@ export class Puller {
     return { cluster: this.#options.origin, incarnation, index };
   }
 
-  #onSeed(told: ISeedRemote, costBytes: number): void {
-    const { lacking, heldBytesMax = heldBytesDefault } = this.#options;
-    // Members running the first release ignore this field and do not support zone moves.
-    const seed = lacking().has("policies") ? { ...told, zonesSeen: 0 } : told;
+  #onSeed(seed: ISeedRemote, costBytes: number): void {
+    const { heldBytesMax = heldBytesDefault } = this.#options;
     if (this.#isUnderOtherZones(seed)) {
       this.#follower.restart("the snapshot was taken with a different zone table");
       return;
@@ -361,12 +348,8 @@ export class Puller {
     this.#seeding = true;
     const to = seed.last ? seed.index : 0;
     const replaces = this.#options.replaces && this.#copiedAt === Infinity;
-    if (seed.afterPath === "") this.#part = lacking().has("whole-copies") ? 0 : 1;
-    else if (this.#part > 0) this.#part += 1;
-    const guardsWrites = !lacking().has("guarded-copies");
-    const numbering =
-      this.#part === 0 ? { copy: "" } : { part: this.#part, heldBytesMax, guardsWrites };
-    const seedRemote = this.#readable({ ...seed, replaces, ...numbering });
+    this.#part = seed.afterPath === "" ? 1 : this.#part + 1;
+    const seedRemote = { ...seed, replaces, part: this.#part, heldBytesMax, guardsWrites: true };
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
     if (this.#bringsOtherZones(seed)) this.#broken = true;
     if (seed.last) this.#endSeed(seed, replaces);
@@ -385,15 +368,6 @@ export class Puller {
     return zonesSeen !== 1 + tree.zones().version;
   }
 
-  /**
-   * Converts a seed to the format of an earlier release, while any member still runs that release.
-   */
-  #readable(seed: ISeedRemote): ISeedRemote {
-    const lacking = this.#options.lacking();
-    const nodes = lacking.has("null-data") ? withoutNull(seed.nodes) : seed.nodes;
-    return { ...seed, nodes, replaces: seed.replaces && !lacking.has("policies") };
-  }
-
   #takeBookmark(bookmark: IBookmark, askedAtMs: number): void {
     if (bookmark.seen.length > 0 && !this.#seeding && !this.#broken) {
       this.#isMerging = bookmark.isMerging;
@@ -407,7 +381,7 @@ export class Puller {
   #onBookmark(index: number, asOfMs: number, stampMs: number): void {
     const { origin, replica } = this.#options;
     if (this.#seeding || this.#broken) return;
-    if (replica.tree.ranges.lacks.all.length > 0 && !this.#needsWhole) this.#askRanges();
+    if (replica.tree.ranges.lacks.all.length > 0) this.#askRanges();
     if (index - this.#proposed.index > bareCursorIndexes || this.#passesMove(index))
       this.#take(index, [], 0);
     // All changes before this bookmark have been proposed. Once they are applied, the mirror is as
@@ -418,7 +392,7 @@ export class Puller {
 
   /** Takes over how far the origin lags in single subtrees, and which writes it has missed. */
   #onBackends(bookmark: IBookmark, askedAtMs: number): void {
-    const { origin, replica, lacking, clock } = this.#options;
+    const { origin, replica, clock } = this.#options;
     const { gaps, position, echoMs } = bookmark;
     if (this.#seeding || this.#broken) return;
     const told = subtreeAges(replica, origin, bookmark, clock.nowMs());
@@ -426,7 +400,7 @@ export class Puller {
     if (backends) replica.contact.freshness.noteBackends(origin, backends, askedAtMs, echoMs);
     for (const { path, index: originIndex } of gaps) {
       const known = replica.tree.authorities.gaps.find((gap) => gap.path === path);
-      if (known?.originIndex === originIndex || lacking().has("authorities")) continue;
+      if (known?.originIndex === originIndex) continue;
       // Watchers that begin from now on must get a position behind the gap.
       if (position && this.#proposed.index <= originIndex) this.#take(position.index, [], 0);
       const govern = gapOf({ path, index: replica.lastIndex, origin, originIndex });
@@ -473,10 +447,7 @@ export class Puller {
   ): void {
     const { origin, replica } = this.#options;
     const { incarnation, index: from } = this.#proposed;
-    const readable = this.#options.lacking().has("null-data")
-      ? transactions.map((each) => ({ ...each, changes: withoutNull(each.changes) }))
-      : transactions;
-    const applyRemote = { origin, incarnation, from, to, transactions: readable, range };
+    const applyRemote = { origin, incarnation, from, to, transactions, range };
     const large =
       hasLongPath(range?.nodes ?? []) || transactions.some(({ changes }) => hasLongPath(changes));
     if (!this.#propose({ applyRemote, large }, to, costBytes)) return;
@@ -485,18 +456,12 @@ export class Puller {
   }
 
   #propose(operation: PulledCommand, to: number, costBytes: number): boolean {
-    const { replica, clock, lacking } = this.#options;
-    if (operation.large === true && lacking().has("sizes"))
-      return this.#drop("a path is too long for members of an earlier release: upgrade them");
-    const tracksConflicts = !lacking().has("conflicts");
-    if (!tracksConflicts && hasAuthors(operation))
-      return this.#drop("another region has finalized its upgrade: run `meridian fleet finalize`");
+    const { replica, clock } = this.#options;
     if (costBytes > 0 && this.#options.isExhausted?.() === true)
       return this.#drop("a member of this region is out of disk space or memory");
     const timeMs = Math.floor(clock.wallMs());
-    const rules = rulesFor(operation, lacking());
     const logIndex = replica.proposeBytes(
-      Command.encode({ timeMs, tracksConflicts, ...rules, ...operation }),
+      Command.encode({ timeMs, ...rulesFor(operation), ...operation }),
     );
     if (logIndex === undefined) {
       // The leader was deposed or has too much uncommitted data. Resume from here after a pause.

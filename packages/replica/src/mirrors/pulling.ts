@@ -30,9 +30,8 @@ export function startPuller(
   const producers = [...new Set([...near, ...nodes])].sort((a, b) => keeps(b.node) - keeps(a.node));
   const source = { producers, follow, view: others.view };
   const own = { replica, clock, log, region, heldBytesMax, settlement };
-  const lacking = () => member.lacking;
   const isExhausted = () => member.health.verdict.isExhausted;
-  return new Puller({ ...pulled, ...own, source, lacking, isExhausted });
+  return new Puller({ ...pulled, ...own, source, isExhausted });
 }
 
 /** The other clusters that a member can pull from. */

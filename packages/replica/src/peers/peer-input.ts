@@ -1,6 +1,5 @@
 import type { Message, NodeId, Raft, SoftState } from "@meridian/consensus";
 import type { OutgoingSnapshot, PeerFrame, PeerHandler, PeerTransport } from "@meridian/transport";
-import type { Lacking } from "@meridian/tree";
 import type { Applier } from "../applier.ts";
 import type { WritePath } from "../forwarding/write-path.ts";
 import { contactMsMin, type LeaderContact } from "../leader-contact/leader-contact.ts";
@@ -25,7 +24,6 @@ interface InputOwner {
   readonly counted: CountedPeers;
   readonly contact: LeaderContact;
   readonly traced: TracedEntries | undefined;
-  lacking(): Lacking;
   platform(): string;
   hasLeft(node: NodeId): boolean;
 }
@@ -136,7 +134,6 @@ export class PeerInput implements PeerHandler {
   #step(message: Message): void {
     const { turns, watch, raft, listeners } = this.#parts;
     if (turns.isDormant) return;
-    if (message.type === "subscribe" && this.#replica.lacking().has("site-commits")) return;
     if (message.type === "read-index") {
       watch?.onRead();
       return raft.step(message, this.#replica.contact.lease.nowMs());

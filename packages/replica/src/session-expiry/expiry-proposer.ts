@@ -1,6 +1,5 @@
 import {
   type Command,
-  type Lacking,
   type Operation,
   requestKeptMs,
   type Session,
@@ -24,8 +23,6 @@ const lookedAtMax = 10_000;
 export interface ExpiryProposerOptions {
   readonly tree: () => Tree;
   readonly liveness: Pick<SessionLiveness, "overdue" | "checkpoints" | "checkpointsApplied">;
-  /** Abilities that at least one member lacks. Defaults to none. */
-  readonly lacking?: () => Lacking;
   readonly clock: Clock;
   /** Returns the current term if this member is the leader and may propose, otherwise undefined. */
   readonly term: () => number | undefined;
@@ -85,13 +82,12 @@ export class ExpiryProposer {
   }
 
   #due(tree: Tree, term: number, timeMs: number): readonly Operation[] {
-    const { liveness, clock, lacking } = this.#options;
+    const { liveness, clock } = this.#options;
     const some = [...this.#some(tree)];
     const overdue = liveness.overdue(some, clock.nowMs(), expiredMax);
     const ousted = some.filter(({ isOusted }) => isOusted).map(({ id }) => id);
     const sessions = [...new Set([...ousted, ...overdue])].slice(0, expiredMax);
-    const noted = lacking?.().has("lease-checkpoints") === true ? [] : some;
-    const checkpoints = liveness.checkpoints(noted, clock.nowMs(), lookedAtMax);
+    const checkpoints = liveness.checkpoints(some, clock.nowMs(), lookedAtMax);
     const leases = [...checkpoints].map(([session, silentMs]) => ({ session, silentMs }));
     this.#hasCheckpoints = leases.length > 0;
     // The modification time may have been recorded by another member, whose clock may be behind.

@@ -54,10 +54,7 @@ export class SessionLiveness {
   readonly #expiring = new Map<number, number>();
   #leadsSinceMs: number | undefined;
 
-  /**
-   * `stepDownMs` is how long this member leads without responses from a quorum. A predecessor of an
-   * earlier release, with the same settings, renews sessions for all of that time.
-   */
+  /** `stepDownMs` is how long this member leads without responses from a quorum. */
   constructor(stepDownMs: number) {
     this.#marginMs = Math.max(stepDownMs, mandateMaxMs);
   }

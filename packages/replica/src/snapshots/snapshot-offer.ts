@@ -2,7 +2,7 @@ import type { Configuration, SnapshotMark } from "@meridian/consensus";
 import type { Clock } from "@meridian/serving";
 import type { OpenSnapshot, Storage } from "@meridian/storage";
 import { resumableMs } from "@meridian/transport";
-import { lackingIn } from "../membership/abilities-note.ts";
+import { notedIn } from "../membership/abilities-note.ts";
 import { restAfter } from "./pacing.ts";
 import { isInlineUnder } from "./value-balance.ts";
 import { sendInOrder, sendRuns } from "./value-transfer.ts";
@@ -32,7 +32,7 @@ export class SnapshotOffer {
     this.#clock = clock;
     this.#file = storage.openSnapshot();
     const values = isInlineUnder(mark.configuration) ? [] : storage.values.listed;
-    const runs = lackingIn(group).has("value-runs") ? undefined : storage.values.runsOf(values);
+    const runs = notedIn(group).includes("value-runs") ? storage.values.runsOf(values) : undefined;
     this.#sendValues = () => (runs ? sendRuns(runs) : sendInOrder(values));
     this.#release = storage.values.hold(values);
   }

@@ -1,11 +1,11 @@
 import type { Configuration } from "@meridian/consensus";
 import type { Storage } from "@meridian/storage";
 import type { Tree } from "@meridian/tree";
-import { lackingIn } from "../membership/abilities-note.ts";
+import { notedIn } from "../membership/abilities-note.ts";
 
 /** Whether a snapshot must have all data, because the cluster may go back to an old release. */
 export function isInlineUnder(configuration: Configuration): boolean {
-  return lackingIn(configuration).has("value-files");
+  return !notedIn(configuration).includes("value-files");
 }
 
 /** Says what the next snapshot would write, and what it would free in the files of values. */

@@ -100,6 +100,7 @@ export class SessionClient {
     this.#open.clear();
     const again = this.#sent.filter(({ response }) => response === undefined);
     const hello = {
+      knowsGroups: true,
       sessionId: this.sessionId,
       secret: this.sessionId === 0 ? new Uint8Array(0) : secret,
       timeoutMs: this.#timeoutMs,

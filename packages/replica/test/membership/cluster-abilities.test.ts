@@ -3,15 +3,14 @@
  * upgraded.
  */
 import { standIn } from "@meridian/serving/harness";
-import { abilities } from "@meridian/tree";
 import { expect, test } from "vitest";
+import { abilities, releasedAbilities } from "../../src/membership/abilities.ts";
 import { codeOf, type Group, Scene, SessionClient } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
-const access = { entries: [{ permissions: 31, scheme: "world", id: "anyone" }] };
 
 /**
- * Starts a group founded by an earlier release. `late` stays on that release while `isLate` is set.
+ * Starts a group founded by the previous release. `late` stays on that release while `isLate` is set.
  */
 async function foundedEarlier(late: string) {
   const scene = new Scene(11, [plan]);
@@ -36,10 +35,16 @@ async function foundedEarlier(late: string) {
   }
   const leader = await group.led();
   await scene.until("it is written down", () => leader.replica.configuration.notes !== undefined);
-  const { notes: _, ...configuration } = leader.replica.configuration;
-  leader.replica.proposeConfiguration(configuration);
+  leader.replica.proposeConfiguration({
+    ...leader.replica.configuration,
+    notes: noting(releasedAbilities),
+  });
   await scene.until("all know", () => group.members.every(({ lacking }) => lacking.size > 0));
   return { scene, group, leader, upgrade };
+}
+
+function noting(names: readonly string[]) {
+  return { "#abilities": JSON.stringify(names) };
 }
 
 function finalize(scene: Scene, group: Group) {
@@ -52,24 +57,13 @@ function lackingAt(group: Group): readonly number[] {
   return group.members.map(({ lacking }) => lacking.size);
 }
 
-test("what an earlier release cannot read is refused until the upgrade is finalized", async () => {
+test("an upgrade is finalized only once every member runs this release", async () => {
   const late = "us-west-3";
   const { scene, group, leader, upgrade } = await foundedEarlier(late);
   await scene.run(5_000);
   const told = leader.status();
   expect(told.lacking).toEqual([...abilities]);
   expect(told.laggingMembers).toEqual([late]);
-  const client = new SessionClient(scene, "client", 7, 60_000);
-  await client.open(group.followers[0]?.place.node ?? "");
-  const path = "/regions/us-west/a";
-  const plain = client.create(path);
-  const early = client.write({ setAccess: { path, access, version: -1 } });
-  await scene.answered(plain, early);
-  expect([codeOf(plain), codeOf(early)]).toEqual(["", "UNSUPPORTED"]);
-  const report = { location: "/b", path: "/", periodMs: 1_000 };
-  const channel = scene.network.openChannel("client", leader.place.node);
-  const reporting = scene.clock.settled(channel.reportBackup({ cluster: plan.cluster, report }));
-  await expect(reporting).rejects.toMatchObject({ code: "UNSUPPORTED" });
 
   await expect(finalize(scene, group)).rejects.toThrow(`${late} must be running this release`);
   upgrade.isLate = false;
@@ -78,9 +72,6 @@ test("what an earlier release cannot read is refused until the upgrade is finali
   expect(await finalize(scene, group)).toEqual({ changed: true });
   expect(await finalize(scene, group)).toEqual({ changed: false });
   await scene.until("nothing waits", () => lackingAt(group).every((size) => size === 0));
-  const after = client.write({ setAccess: { path, access, version: -1 } });
-  await scene.answered(after);
-  expect(codeOf(after)).toBe("");
   expect(leader.status().laggingMembers).toEqual([]);
 });
 
@@ -98,12 +89,60 @@ test("once all members can read something, one that is down holds nothing up", a
   expect(lackingAt(group)).toEqual([0, 0]);
 });
 
+test("only a member of a finalized previous release lets unnamed nodes call", async () => {
+  const { scene, group, upgrade } = await foundedEarlier("us-west-3");
+  const node = group.followers[0]?.place.node ?? "";
+  await scene.run(1_000);
+  group.crash(node);
+  await group.boot(node);
+  await scene.run(1_000);
+  expect(group.member(node).namedOnly.aborted).toBe(false);
+  upgrade.isLate = false;
+  await scene.run(5_000);
+  await finalize(scene, group);
+  await scene.until("it refuses them", () => group.member(node).namedOnly.aborted);
+});
+
+test.each([
+  ["no note", undefined],
+  ["a note that lacks one ability", noting(releasedAbilities.slice(1))],
+])(
+  "a leader finalizes data with %s before anything else, without all members",
+  async (_, notes) => {
+    const scene = new Scene(13, [plan]);
+    const group = await scene.group(plan, {});
+    const { replica } = await group.led();
+    await scene.until("it is written down", () => replica.configuration.notes !== undefined);
+    const client = new SessionClient(scene, "client", 7, 60_000);
+    await client.open(group.leader?.place.node ?? "");
+    group.crash(group.followers[0]?.place.node ?? "");
+    const { notes: _own, ...bare } = replica.configuration;
+    const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
+    const whileOutdated: unknown[] = [];
+    replica.listen({
+      onStanding: () => {
+        if (!replica.isOutdated) return;
+        const operation = { kind: "raise-revisions", above: 1 } as const;
+        whileOutdated.push([replica.isSettled, replica.propose({ ...command, operation })]);
+      },
+    });
+    replica.proposeConfiguration({ ...bare, ...(notes && { notes }) });
+    await scene.until("it is outdated", () => whileOutdated.length > 0);
+    const created = client.create("/regions/us-west/a");
+    await scene.answered(created);
+    expect(codeOf(created)).toBe("");
+    expect(new Set(whileOutdated.map(String))).toEqual(new Set(["false,"]));
+    await scene.until("all know", () => lackingAt(group).every((size) => size === 0));
+    expect(group.members.map((member) => member.replica.isOutdated)).toEqual([false, false]);
+  },
+);
+
 test("a member does not run on a cluster that a later release has finalized", async () => {
   const scene = new Scene(12, [plan]);
   const group = await scene.group(plan, {});
   const { replica, place } = await group.led();
   await scene.until("it is written down", () => replica.configuration.notes !== undefined);
-  const notes = { "#abilities": JSON.stringify([...abilities, "time-travel"]) };
+  const notes = noting([...releasedAbilities, ...abilities, "time-travel"]);
   replica.proposeConfiguration({ ...replica.configuration, notes });
   await scene.until("it ends", () => group.fatal.has(place.node));
   group.crash(place.node, 1);

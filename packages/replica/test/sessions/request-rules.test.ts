@@ -80,7 +80,9 @@ async function stage({ kind, carrier, resend }: (typeof rows)[number]) {
     onFrame: (frame) => frame.responses.forEach((it) => responses.set(it.id, it)),
     onClose: () => undefined,
   });
-  stream.send({ hello: { sessionId: 7, secret, create: true, timeoutMs: 60_000 } });
+  stream.send({
+    hello: { knowsGroups: true, sessionId: 7, secret, create: true, timeoutMs: 60_000 },
+  });
   await scene.run(1_000);
   const sample = { [kind]: samples[kind], deadlineMs: 5_000 };
   /** The name of the answer's error, "" for a success, or "no answer". */

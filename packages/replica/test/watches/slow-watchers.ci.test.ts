@@ -49,7 +49,7 @@ class Listener {
       onFrame: (frame) => this.#onFrame(frame),
       onClose: () => (this.over = true),
     });
-    const hello = { sessionId: 0, secret: new Uint8Array(0), region: "us-west" };
+    const hello = { knowsGroups: true, sessionId: 0, secret: new Uint8Array(0), region: "us-west" };
     this.#stream.send({ hello });
   }
 

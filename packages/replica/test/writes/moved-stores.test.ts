@@ -45,18 +45,14 @@ test("every member counts a sealed zone and renumbers a moved store by itself", 
   expect(trees.map(({ ranges }) => ranges.prepareDigest("/s", 1))).toEqual([false, false, false]);
 });
 
-test.each([
-  ["in steps", [], [1_000, 1_000, 1_000, 1_000]],
-  ["at once until the upgrade is finalized", ["stepped-drops" as const], [keys]],
-])("an old home drops a store %s", async (_, lacking, expected) => {
+test("an old home drops a store in steps", async () => {
   const { trees, replica, setZone } = await filled();
   await setZone({ home: "g", copiedBy: ["global"], moved });
-  vi.spyOn(replica, "lacking").mockReturnValue(new Set(lacking));
   const counts = [replica.tree.nodeCount];
   replica.listen({ onApplied: () => void counts.push(replica.tree.nodeCount) });
   await setZone({ home: "g", moved });
   const steps = counts.slice(1).map((count, at) => counts[at]! - count);
-  expect(steps.filter(Boolean)).toEqual(expected);
+  expect(steps.filter(Boolean)).toEqual([1_000, 1_000, 1_000, 1_000]);
   expect(trees.map((tree) => tree.countBelow("/s"))).toEqual([0, 0, 0]);
   expect(new Set(trees.map((tree) => tree.digest())).size).toBe(1);
 });

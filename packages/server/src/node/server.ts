@@ -109,6 +109,7 @@ export async function startServer(
     ...security,
     tokens,
     platformId,
+    namedOnly: member?.namedOnly,
     neighbours,
     onFault: (error) => log.error({ error: String(error) }, "a request handler failed"),
   });

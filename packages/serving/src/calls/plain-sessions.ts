@@ -11,7 +11,6 @@ import type { Principal } from "../pipeline/call.ts";
 import { noLeader } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { refuseLacking } from "../writes/write-check.ts";
 import type { UnnumberedOutcome, Writes } from "../writes/writes.ts";
 import { type SessionName, sessionNamed } from "./call-digests.ts";
 
@@ -161,8 +160,7 @@ export class PlainSessions {
   /** Refuses a session whose zone this cluster does not own, or is about to hand over. */
   #refuseZone({ path }: SessionName, { principal }: SessionUse): Refusal | undefined {
     const check = { kind: "multi", operations: [{ kind: "check", path, version: -1 }] } as const;
-    const refusal = refuseEventual(this.#member.tree, path) ?? this.#writes.check(check, principal);
-    return refusal ?? refuseLacking(this.#member, "plain-calls");
+    return refuseEventual(this.#member.tree, path) ?? this.#writes.check(check, principal);
   }
 
   /** Refuses paths outside a session's zone, which might move to another home without it. */

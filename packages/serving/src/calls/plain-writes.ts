@@ -24,7 +24,6 @@ import type { ClusterMember } from "../clusters/other-clusters.ts";
 import { noLeader } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { refuseLacking } from "../writes/write-check.ts";
 import type { UnnumberedOutcome, Writes } from "../writes/writes.ts";
 import { requestDigests } from "./call-digests.ts";
 import type { PlainSessions, SessionUse } from "./plain-sessions.ts";
@@ -120,7 +119,7 @@ export class PlainWrites {
       const what = session === "" ? "a request id" : "a session";
       return { code: "BAD_ARGUMENTS", message: `a write with ${what} cannot be provisional` };
     }
-    return refuseLacking(this.#member, "plain-calls");
+    return undefined;
   }
 
   async #attempt(write: PlainWrite, digests: IRecall): Promise<UnnumberedOutcome | WriteAnswer> {
@@ -211,8 +210,6 @@ export class PlainWrites {
       });
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      // A cluster with a member of an earlier release has applied no write with a request id.
-      if (error.code === "UNSUPPORTED") return undefined;
       return unknown(`cannot be asked (${error.description})`);
     }
   }

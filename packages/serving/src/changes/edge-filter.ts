@@ -10,7 +10,6 @@ import type { IOpenChanges } from "@meridian/wire";
 /**
  * Identifies the edge that opens a change stream; undefined if the consumer is not an edge. All
  * platform nodes accept compression, and nodes of other regions follow only a cluster's own writes.
- * These flags also identify edges of earlier releases, which do not declare their role.
  */
 export function edgeOf({ unpacks, ownOnly, edge }: IOpenChanges): EdgeConsumer | undefined {
   if (edge !== undefined) return { parts: edge.paths };

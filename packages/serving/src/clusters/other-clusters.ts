@@ -255,7 +255,7 @@ export class OtherClusters {
       };
     };
     const untilMs = Math.min(deadlineAtMs, this.#options.clock.nowMs() + silentMs);
-    // A detour may take the second call to a member of an earlier release, which would apply it.
+    // The ticket is known only to the member that issued it, so both calls must reach that one.
     const bounds = { deadlineAtMs: untilMs, signal, isRepeatable: true, isDirect: true };
     try {
       return await this.call(holder.endpoint.cluster, ask, { ...bounds, asksAbout: ticket });

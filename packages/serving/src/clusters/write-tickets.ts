@@ -19,7 +19,7 @@ export function ticketFor(
 /**
  * Asks a member whether a write was applied. If not, it is lost. The leader of the ticket's term
  * voids the ticket before it answers.
- * @throws {MeridianError} UNKNOWN if the member cannot tell, as one of an earlier release cannot.
+ * @throws {MeridianError} UNKNOWN if the member cannot tell.
  */
 export async function wasApplied(
   channel: Channel,

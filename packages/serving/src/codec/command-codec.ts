@@ -1,18 +1,10 @@
 import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
-  exceedsFirstBounds,
-  guardsAncestors,
-  hasDifferences,
-  hasIpv6Address,
-  type Lacking,
-  makesAncestors,
   type NodeOperation,
   type Operation,
-  readableBy,
   type Settlement,
   type TreeErrorCode,
-  writesZones,
 } from "@meridian/tree";
 import {
   BytePool,
@@ -40,37 +32,23 @@ import {
 import { encodeAccess } from "../reads/read-access.ts";
 import { encodeValues, valuesOf } from "./value-codec.ts";
 import { encodeLayout, layouts } from "./layout-codec.ts";
+import { marksOf, rulesOf } from "./rules-codec.ts";
 
 /** The log's cache, the tree and its history all keep slices of the newest commands. */
 const pool = new BytePool();
 
-/**
- * Encodes a command for the log, in a form readable by members that lack the features in `lacking`.
- */
-export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
-  const command = lacking === undefined ? given : readableBy(given, lacking);
+/** Encodes a command for the log. */
+export function encodeCommand(command: Command): Uint8Array {
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
   const { identities, decided, identity, layout } = command;
   const tracksConflicts = command.hasEarlierMerges !== true;
-  const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
+  const marks = marksOf(command);
   const call = callOf(command);
-  const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
-  const dropsInSteps = writesZones(operation) && lacking?.has("stepped-drops") === false;
-  const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
-  const boundsSums = isBounded(command);
-  const guards = guardsAncestors(command);
-  const isRare = [large, tracksParents, parsesIpv6, boundsSums, dropsInSteps, guards].includes(
-    true,
-  );
-  if (isRare || (decided ?? call ?? identity ?? layout) !== undefined) {
-    const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
+  if ((marks ?? decided ?? call ?? identity ?? layout) !== undefined) {
+    const issued = { session, sequence, acknowledged, timeMs, attachment, identities };
     const rare = {
       tracksConflicts,
-      tracksParents,
-      parsesIpv6,
-      boundsSums,
-      guardsAncestors: guards,
-      dropsInSteps,
+      ...marks,
       decided,
       call,
       identity,
@@ -118,33 +96,12 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
   const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
   const marked = message.decided === undefined ? issued : { ...issued, decided: message.decided };
-  const parsed = message.parsesIpv6 ? { ...marked, parsesIpv6: true } : marked;
-  const merged = message.tracksConflicts ? parsed : { ...parsed, hasEarlierMerges: true };
-  const called = message.call === undefined ? merged : withCall(merged, message.call);
+  const called = message.call === undefined ? marked : withCall(marked, message.call);
   const { identity } = message;
   const identified = identity === undefined ? called : { ...called, identity };
-  const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
-  const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
-  const stepped = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
-  const command = message.copiesCounters ? { ...stepped, copiesCounters: true } : stepped;
-  if (!message.layout) return withEarlierRules(command, message);
-  return withEarlierRules({ ...command, layout: layouts[message.layout] }, message);
-}
-
-/** Marks a command whose entry lacks a flag that this release would have set. */
-function withEarlierRules(command: Command, message: ICommand): Command {
-  const { operation } = command;
-  const hasUnboundedSums =
-    operation.kind === "multi" && !message.boundsSums && hasDifferences(operation);
-  const summed = hasUnboundedSums ? { ...command, hasUnboundedSums } : command;
-  const hasUnguardedAncestors = !message.guardsAncestors && makesAncestors(operation);
-  const guarded = hasUnguardedAncestors ? { ...summed, hasUnguardedAncestors } : summed;
-  const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
-  return hasFirstBounds ? { ...guarded, hasFirstBounds } : guarded;
-}
-
-function isBounded({ hasUnboundedSums, operation }: Command): boolean {
-  return hasUnboundedSums !== true && hasDifferences(operation);
+  const command = message.layout ? { ...identified, layout: layouts[message.layout] } : identified;
+  const rules = rulesOf(message, operation);
+  return rules === undefined ? command : { ...command, ...rules };
 }
 
 function callOf({ request, owner, operation }: Command): Encodable<IPlainCall> | undefined {

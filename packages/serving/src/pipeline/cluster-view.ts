@@ -1,5 +1,4 @@
 import type { PeerCounts } from "@meridian/transport";
-import type { Lacking } from "@meridian/tree";
 import type { OtherClusters } from "../clusters/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Timings } from "../timings.ts";
@@ -27,8 +26,6 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly isWithheld?: boolean;
   readonly topology: readonly TopologyNode[];
   readonly others: OtherClusters;
-  /** Log formats that some member may be unable to read. */
-  readonly lacking: Lacking;
   /** Why the cluster rejects writes that add data; undefined if it accepts them. */
   readonly growthRefusal: string | undefined;
   /** The platform id; "" while it is unknown. */

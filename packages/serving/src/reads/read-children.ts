@@ -210,7 +210,7 @@ function readChild(
   const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
   const shown = withData ? { path: name, stat, data: tree.read(path)?.data } : { path: name, stat };
-  // Released SDKs skip a child without a Stat, so the placeholder stays.
+  // The SDK of 0.6.0 skips a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
 }
 

@@ -131,8 +131,8 @@ export class ReadPositions {
       const reached = position.incarnation === incarnation && tree.appliedIndex >= position.index;
       return reached ? "yes" : "behind";
     }
-    // A removed region sends no more changes. An earlier SDK takes a token's marks for positions.
-    if (tree.isRemoved(position.cluster) || position.cluster.startsWith("~")) return "yes";
+    // A removed region sends no more changes.
+    if (tree.isRemoved(position.cluster)) return "yes";
     const cursor = tree.cursors().get(position.cluster);
     if (cursor === undefined) {
       // A cluster that is not followed cannot affect any readable path.

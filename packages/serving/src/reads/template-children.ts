@@ -112,10 +112,9 @@ export class TemplateChildren {
       return { cluster, path, names, more, position };
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      const cause = error.code === "BAD_PATH" ? "it runs an earlier release" : error.description;
       const message =
         `a list of ${parentOf(path)} needs the children that ${cluster} has in ${path}, ` +
-        `but ${cause}; use the level regional in a region that mirrors them`;
+        `but ${error.description}; use the level regional in a region that mirrors them`;
       return { code: error.code === "RESIDENCY_DENIED" ? error.code : "STALE", message };
     }
   }

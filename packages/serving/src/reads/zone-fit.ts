@@ -30,7 +30,7 @@ export function listViolations(
 
 /** Validates a zone table with the same checks that a write would run. */
 export async function checkZones(
-  { tree, tableWriter, lacking }: Pick<ServingNode, "tree" | "tableWriter" | "lacking">,
+  { tree, tableWriter }: Pick<ServingNode, "tree" | "tableWriter">,
   table: Uint8Array,
   writer: Writer,
 ): Promise<Encodable<IResponse>> {
@@ -44,5 +44,5 @@ export async function checkZones(
   if (refused !== undefined) return { error: encodeRefusal(refused) };
   if (tableWriter === undefined) return { zoneFit: {} };
   const { misfits, sizes } = await tableWriter.check.judge(table, true);
-  return { zoneFit: { misfits, sizes, handsOver: lacking?.has("handovers") !== true } };
+  return { zoneFit: { misfits, sizes, handsOver: true } };
 }

@@ -100,7 +100,7 @@ export class ReaderBalance {
         const { response } = await channel.execute(request, { deadlineMs: periodMs / 2 });
         return [{ node: observer.node, rate: response?.count?.count ?? Infinity }];
       } catch (error) {
-        // The observer is down, lagging, or running an earlier release.
+        // The observer is down or lagging.
         if (error instanceof MeridianError) return [];
         throw error;
       }

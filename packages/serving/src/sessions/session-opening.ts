@@ -102,10 +102,9 @@ export class SessionOpening {
    * any session is not open.
    */
   async keep(
-    { sessions, open, closed, deletedStore }: IKeepSessions,
+    { sessions, open, closed }: IKeepSessions,
     caller: Caller,
   ): Promise<Refusal | undefined> {
-    if (deletedStore) return await this.#closeAllOf(deletedStore, caller);
     const count = sessions.length + closed.length;
     if (count > keptMax) {
       const message = `expected at most ${keptMax} sessions per request, found ${count}`;
@@ -146,24 +145,6 @@ export class SessionOpening {
     });
   }
 
-  /** Members of release 0.5.0 ask for this while they delete a store. */
-  async #closeAllOf(root: string, caller: Caller): Promise<Refusal | undefined> {
-    if (!mayBringVisitors(caller)) {
-      return { code: "PERMISSION_DENIED", message: "only a node may end the sessions of a store" };
-    }
-    if (!this.#member.vouches) return noLeader(this.#member);
-    const left = [...this.#member.tree.stores.sessionsOf(root)];
-    let refusal = this.refuseUnsettled(root);
-    while (left.length > 0 && refusal === undefined) {
-      const some = left.splice(-keptMax).map(({ id: sessionId, secret, timeoutMs }) => {
-        return this.#close({ sessionId, secret, timeoutMs, store: root, silentMs: 0 });
-      });
-      // oxlint-disable-next-line no-await-in-loop -- bounds the writes under way
-      refusal = (await Promise.all(some)).find(Boolean);
-    }
-    return refusal;
-  }
-
   /** Ends a session that another cluster kept alive here, after its client closed it there. */
   #close(kept: IKeptSession): Promise<Refusal | undefined> {
     const refusal = this.#refuse(kept);
@@ -189,6 +170,7 @@ export class SessionOpening {
 
   #open(stream: SessionStream, hello: IHello): void {
     const { tree, takesPart, place } = this.#member;
+    if (!hello.knowsGroups) return stream.farewell(outdatedSdk);
     if (hello.cluster && hello.cluster !== place.cluster) {
       const message = `an address of ${hello.cluster} leads to ${place.node}: check its DNS record`;
       return stream.farewell({ code: "REGION_UNAVAILABLE", message });
@@ -350,6 +332,12 @@ export function identityOf(member: ServingNode): Encodable<IWelcome> {
   const { cluster, region, node, tier } = place;
   return { cluster, incarnation, region, node, tier: tiers[tier], leader };
 }
+
+/** Such a client would go on renewing a lock here after its zone has moved to a group. */
+const outdatedSdk: Refusal = {
+  code: "UNSUPPORTED",
+  message: "this SDK is too old, as its hello lacks `knows_groups`: upgrade it to 0.6.0 or later",
+};
 
 function wrongSecret({ sessionId }: IHello): Refusal {
   const message = `session ${sessionId} already exists with a different secret`;

@@ -13,7 +13,6 @@ import { SessionMemory } from "./session-memory.ts";
 import type { SessionOrder } from "./session-order.ts";
 import type { StreamCharges } from "./stream-charges.ts";
 import type { HostOf } from "./stream-host.ts";
-import { refuseGroupRead } from "../earlier-clients.ts";
 import * as limits from "./stream-limits.ts";
 import type { Reader } from "../access/visibility.ts";
 
@@ -26,7 +25,6 @@ export interface ReadsOwner extends Reader {
   readonly client: StreamCharges;
   readonly closed: boolean;
   readonly isDoor: boolean;
-  readonly knowsGroups: boolean;
   settle(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void;
   refuse(call: MeridianCall, refusal: Refusal): void;
   flush(): void;
@@ -140,10 +138,6 @@ export class SessionReads {
     }
     if (ephemerals !== undefined) {
       return this.#stream.settle(call, readEphemerals(member.tree, this.#stream, ephemerals));
-    }
-    if (!this.#stream.knowsGroups && member.tree.holding.isSelective) {
-      const refusal = refuseGroupRead(member.tree, call.request);
-      if (refusal !== undefined) return this.#stream.refuse(call, refusal);
     }
     if (watch === undefined) {
       const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);

@@ -37,7 +37,6 @@ import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 import { StreamCharges } from "./stream-charges.ts";
 import type { HostOf } from "./stream-host.ts";
-import { refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
 import * as limits from "./stream-limits.ts";
 import { HeldResponses } from "../settlement/held-responses.ts";
 import { waitForResponse } from "../settlement/sights.ts";
@@ -273,7 +272,6 @@ export class SessionStream
    * meantime.
    */
   welcome(welcome: Encodable<IWelcome>): void {
-    if (this.#host.member.tree.holding.isSelective) this.#endIfStranded();
     if (this.#closed) return;
     this.#packer.welcome(this.#withChange(welcome));
     this.#announce = new Announcements(this.#host.member, this.#stream, welcome);
@@ -365,16 +363,9 @@ export class SessionStream
     this.#bound();
   }
 
-  /** Ends the watches for which the client has lost permission, and a stranded session. */
+  /** Ends the watches for which the client has lost permission. */
   revoke(): void {
     this.#watches.revoke();
-    if (this.#announce) this.#endIfStranded();
-  }
-
-  #endIfStranded(): void {
-    if (this.session === 0 || this.knowsGroups) return;
-    const refusal = refuseStrandedSession(this.#host.member.tree, this.session);
-    if (refusal !== undefined) this.farewell(refusal);
   }
 
   /** Sends the node's progress to the watches, so that they can resume without a gap. */
@@ -383,11 +374,6 @@ export class SessionStream
     // Progress reports would only accumulate behind reports that cannot be sent.
     const isStalled = this.#packer.reports > 0 && (this.#isBlocked || !this.#mayAnswer);
     if (!isStalled) this.#watches.progress(progress);
-  }
-
-  /** Whether the client can follow a zone to a group. */
-  get knowsGroups(): boolean {
-    return this.#hello?.knowsGroups === true;
   }
 
   /** Whether a door is the client, in this process or another. */
@@ -548,8 +534,7 @@ export class SessionStream
 
   /** See `Welcome.identities_after`. */
   get identitiesAfter(): number {
-    const { tree, lacking } = this.#host.member;
-    return this.session === 0 || lacking?.has("write-identities") === true ? 0 : tree.appliedIndex;
+    return this.session === 0 ? 0 : this.#host.member.tree.appliedIndex;
   }
 
   /** Only a client that may write to a provisional zone needs a recent position. */
@@ -585,9 +570,8 @@ export class SessionStream
       this.#announce?.zones();
       return this.#stream.send({ responses: [{ ...response, id }] });
     }
-    const isPlain = response.error === undefined || this.knowsGroups;
-    const told = isPlain ? response : withoutGroups(this.#host.member.tree, response);
-    this.#packer.respond(this.#withChange(told.id === id ? told : { ...told, id }), rest);
+    const told = response.id === id ? response : { ...response, id };
+    this.#packer.respond(this.#withChange(told), rest);
     this.flushSoon();
   }
 

@@ -2,7 +2,6 @@ import type { FlowOwner } from "@meridian/transport";
 import {
   type Command,
   identityLengthMax,
-  lackingFor,
   type Operation,
   type WriteIdentity,
 } from "@meridian/tree";
@@ -172,8 +171,9 @@ export class SessionWrites {
     }
     if (isNew) this.#newFrom = sequence + 1;
     const full = this.#refuseFull(operation);
-    if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
-      return this.#refuseGrowth(call, full, isNew);
+    if (full !== undefined && isNew) {
+      this.#letOthersPass(request);
+      return this.#settle(call, { error: encodeRefusal(full) });
     }
     const crowded = this.#refuseCrowding(request, operation);
     if (crowded !== undefined) return this.#settle(call, { error: encodeRefusal(crowded) });
@@ -242,20 +242,7 @@ export class SessionWrites {
     // A residency may keep even the name of the node out of this log.
     const message =
       operation.kind === "provisional" ? "this cluster does not take the write now" : moved.message;
-    const refusal = { kind: "refuse", message, code: "MOVED" } as const;
-    const { lacking } = this.#node.member;
-    return lacking && lackingFor(refusal, lacking) ? operation : refusal;
-  }
-
-  /**
-   * Rejects a write for lack of space. A retried write whose outcome cannot be looked up in the log
-   * must wait for space instead.
-   */
-  #refuseGrowth(call: MeridianCall, full: Refusal, isNew: boolean): void {
-    if (isNew) this.#letOthersPass(call.request);
-    else this.#noteRefused(call.request);
-    const refusal = isNew ? full : ({ ...full, code: "OVERLOADED", retryAfterMs: 1_000 } as const);
-    this.#settle(call, { error: encodeRefusal(refusal) });
+    return { kind: "refuse", message, code: "MOVED" };
   }
 
   /** Submits a write once the gate admits it. */
@@ -295,7 +282,7 @@ export class SessionWrites {
     return (
       refusal ??
       this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
-      this.#refuseUnfit(request, operation)
+      this.#refuseUnreadable(operation)
     );
   }
 
@@ -308,14 +295,10 @@ export class SessionWrites {
     return this.#node.member.tree.hasAnswered({ session: this.#stream.session, sequence });
   }
 
-  /** Refuses an outdated layout that the log cannot carry yet, and a need of a damaged value. */
-  #refuseUnfit({ layout }: IRequest, operation: Operation): Refusal | undefined {
-    const { tree, lacking, hasSoleValues } = this.#node.member;
-    const assumed = lacking?.has("layouts") ? layouts[layout] : undefined;
-    return (
-      (assumed && tree.refuseLayout(operation, assumed)) ??
-      (hasSoleValues ? tree.refuseUnreadable(operation) : undefined)
-    );
+  /** Refuses a write that needs a damaged value of which no other member has a copy. */
+  #refuseUnreadable(operation: Operation): Refusal | undefined {
+    const { tree, hasSoleValues } = this.#node.member;
+    return hasSoleValues ? tree.refuseUnreadable(operation) : undefined;
   }
 
   /**
@@ -348,8 +331,7 @@ export class SessionWrites {
     const { request, traceparent } = call;
     const { member, reads } = this.#node;
     const { sequence, session, attachment = 0 } = command;
-    const { lacking } = member;
-    const bytes = encodeCommand(member.tree.standInFor(command, lacking) ?? command, lacking);
+    const bytes = encodeCommand(member.tree.standInFor(command) ?? command);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
       this.#end(call, ordinal, { error: encodeRefusal(refused) });

@@ -23,7 +23,7 @@ export function refuseUnheard(
   const { holding } = tree;
   if (!holding.isGroup && !holding.isSelective) return undefined;
   const { cluster: owner = "", zone: own } = tree.ownership(path);
-  // Earlier SDKs expect the global tier to omit the zones that have always been the regions'.
+  // The SDK expects the global tier to omit the zones that have always been the regions'.
   const counts = (zone: Zone): boolean => {
     if (owner !== tree.ownership(zonesPath).cluster) return true;
     return (
@@ -57,7 +57,7 @@ function hasChildEvents(kind: number): boolean {
 
 /**
  * Ends an SDK's watch that knows no cluster but this group, and would miss a template's children.
- * After MOVED, an SDK of 0.4.0 would come back for ever. A later one follows the hint to a region.
+ * The SDK follows the hint to a region.
  */
 export function refuseStranded(
   { tree }: Pick<ServingNode, "tree">,
@@ -67,7 +67,7 @@ export function refuseStranded(
   const template = templateRoots(tree, path).find((it) => !tree.holding.has(it));
   if (template === undefined || !tree.holding.has(path)) return undefined;
   if (from.some(({ cluster }) => !tree.isGroup(cluster))) return undefined;
-  const remedy = "watch at the level regional, or upgrade the SDK";
+  const remedy = "watch at the level regional";
   const message = `${tree.cluster} does not receive the children in ${template}: ${remedy}`;
   return { code: "UNSUPPORTED", message, hint: templateHint };
 }

@@ -1,13 +1,10 @@
 import { defaultLimits } from "@meridian/consensus";
 import { unfitData } from "@meridian/merge";
 import {
-  type Ability,
   groupOf,
-  lackingFor,
   type Operation,
   type Ownership,
   validatePath,
-  type Writer,
   writtenPaths,
   type Zone,
 } from "@meridian/tree";
@@ -44,7 +41,7 @@ const returningMs = 500;
  * has just started knows neither the zones nor the owner of a path, and responds with `outside`.
  */
 export function checkWrite(
-  member: Pick<ServingNode, "place" | "tree" | "isCutOff" | "isReturning" | "lacking">,
+  member: Pick<ServingNode, "place" | "tree" | "isCutOff" | "isReturning">,
   operation: Operation,
   outside: () => Refusal,
 ): WriteRefusal | undefined {
@@ -71,16 +68,7 @@ export function checkWrite(
     if (refusal === undefined) continue;
     return tree.cluster === "" ? outside() : { ...refusal, part };
   }
-  return refuseUnsupported(member, operation) ?? tree.refuseSize(operation);
-}
-
-/** Refuses what an ACL denies, but members of an earlier release would apply. */
-export function refuseUnguarded(
-  { tree, lacking }: Pick<ServingNode, "tree" | "lacking">,
-  operation: Operation,
-  writer: Writer,
-): WriteRefusal | undefined {
-  return lacking?.has("guarded-ancestors") ? tree.refuseAncestors(operation, writer) : undefined;
+  return refuseUnnumbered(tree, operation) ?? tree.refuseSize(operation);
 }
 
 /** Whether this region stands in for the owner of a path. One group must settle all of `paths`. */
@@ -145,17 +133,15 @@ function refuseOwner(
   return { code: "MOVED", message, hint: cluster ?? "" };
 }
 
-/** Rejects a write that members of an earlier release cannot read, or that cannot be numbered. */
-function refuseUnsupported(
-  member: Pick<ServingNode, "place" | "tree" | "lacking">,
+/** Rejects a write with a sequential znode that cannot be numbered. */
+function refuseUnnumbered(
+  tree: ServingNode["tree"],
   operation: Operation,
 ): WriteRefusal | undefined {
-  const ability = member.lacking && lackingFor(operation, member.lacking);
-  if (ability !== undefined) return refuseLacking(member, ability);
-  if (operation.kind === "create") return refuseNumbering(member.tree, operation);
+  if (operation.kind === "create") return refuseNumbering(tree, operation);
   if (operation.kind !== "multi") return undefined;
   for (const [part, written] of operation.operations.entries()) {
-    const refusal = written.kind === "create" ? refuseNumbering(member.tree, written) : undefined;
+    const refusal = written.kind === "create" ? refuseNumbering(tree, written) : undefined;
     if (refusal !== undefined) return { ...refusal, part };
   }
   return undefined;
@@ -173,17 +159,6 @@ function refuseNumbering(
     return undefined;
   const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;
   const message = `${cause}: put sequential znodes and locks one level down`;
-  return { code: "UNSUPPORTED", message };
-}
-
-/** Refuses what needs an ability that a member of the cluster may lack. */
-export function refuseLacking(
-  { place, lacking }: Pick<ServingNode, "place" | "lacking">,
-  ability: Ability,
-): Refusal | undefined {
-  if (lacking?.has(ability) !== true) return undefined;
-  const what = `"${ability}" requires a format that earlier releases cannot read`;
-  const message = `${what}: upgrade all of ${place.cluster}, then run \`meridian fleet finalize\``;
   return { code: "UNSUPPORTED", message };
 }
 

@@ -22,12 +22,7 @@ import { refuseOutside } from "../residency.ts";
 import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
-import {
-  checkWrite,
-  encodeWriteRefusal,
-  refuseUnguarded,
-  type WriteRefusal,
-} from "./write-check.ts";
+import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
 import { ticketBase } from "../clusters/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */
@@ -126,8 +121,7 @@ export class Writes {
     const { tree } = this.#member;
     const refusal =
       tree.refuseRecordWrite(operation, writer) ??
-      checkWrite(this.#member, operation, () => notAdmitted(this.#member)) ??
-      refuseUnguarded(this.#member, operation, writer);
+      checkWrite(this.#member, operation, () => notAdmitted(this.#member));
     if (refusal !== undefined || !tree.isRestricted) return refusal;
     return refuseOutside(tree, writer.region, () => writtenPaths(operation));
   }
@@ -444,7 +438,7 @@ export class Writes {
   ): Refusal | undefined {
     const { operation, traceparent = "", ticket, client, isForwarded, isDropped } = given;
     const sequence = ticket?.number ?? this.drawNumber();
-    const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
+    const bytes = encodeCommand(this.#commandOf(given, sequence));
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
     // A client may choose a lease's id, so a second grant or revocation could undo another's.

@@ -1,17 +1,14 @@
 /** Creates that also make their missing ancestors. */
-import { type Lacking, type NodeOperation, type Operation, Tree } from "@meridian/tree";
+import { type EntryRules, type NodeOperation, type Operation, Tree } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { decodeCommand, encodeCommand } from "../../src/index.ts";
-import type { ServingNode } from "../../src/serving-node.ts";
-import { refuseUnguarded } from "../../src/writes/write-check.ts";
 
 const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
 const data = new Uint8Array(1);
 const create = { kind: "create", data, mode: "persistent", ttlMs: 0, parents: true } as const;
 const deep: NodeOperation = { ...create, path: "/a/b/c" };
 const [owner, stranger] = [["ip:10.0.0.1"], ["ip:10.0.0.2"]];
-const finalized: Lacking = new Set();
-const earlier: Lacking = new Set(["guarded-ancestors"]);
+const earlier: EntryRules = { hasUnguardedAncestors: true };
 const writes: readonly Operation[] = [
   deep,
   { ...deep, path: "/a/b/c/d/e", mode: "persistent-sequential" },
@@ -20,10 +17,10 @@ const writes: readonly Operation[] = [
 ];
 
 /** A tree in which only the owner may create below `/a`. */
-function guarded(lacking: Lacking) {
+function guarded(rules: EntryRules = {}) {
   const tree = new Tree();
   const outcomeOf = (operation: Operation, identities: readonly string[]): string => {
-    const command = decodeCommand(encodeCommand({ ...issued, identities, operation }, lacking));
+    const command = decodeCommand(encodeCommand({ ...issued, identities, operation, ...rules }));
     const { result } = tree.apply(tree.appliedIndex + 1, 1, command);
     return result.kind === "failed" ? result.code : "done";
   };
@@ -31,38 +28,29 @@ function guarded(lacking: Lacking) {
   outcomeOf({ kind: "bootstrap", cluster: "eu", regions: ["eu"], zones }, owner);
   const acl = [{ permissions: 31, scheme: "ip", id: "10.0.0.1" }];
   outcomeOf({ ...create, path: "/a", acl }, owner);
-  const member = { tree, lacking } as Pick<ServingNode, "tree" | "lacking">;
-  const refusalOf = (operation: Operation, identities: readonly string[]) =>
-    refuseUnguarded(member, operation, { identities })?.code;
-  return { tree, outcomeOf, refusalOf };
+  return { tree, outcomeOf };
 }
 
 test.each(writes)("a $kind needs the right to create below the nearest ancestor", (write) => {
-  const { tree, outcomeOf, refusalOf } = guarded(finalized);
-  expect(refusalOf(write, stranger)).toBeUndefined();
+  const { tree, outcomeOf } = guarded();
   expect(outcomeOf(write, stranger)).toBe("PERMISSION_DENIED");
   expect([tree.stat("/a/b"), tree.stat("/other")]).toEqual([undefined, undefined]);
   expect(outcomeOf(write, owner)).toBe("done");
   expect(outcomeOf({ ...create, path: "/a/b/open/x" }, stranger)).toBe("done");
 });
 
-test.each(writes)("before finalizing, a node keeps such a $kind out of the log", (write) => {
-  const { outcomeOf, refusalOf } = guarded(earlier);
-  expect(refusalOf(write, stranger)).toBe("PERMISSION_DENIED");
-  expect(refusalOf(write, owner)).toBeUndefined();
-  // An earlier release may have logged it, and every member must apply it alike.
-  expect(outcomeOf(write, stranger)).toBe("done");
-  expect(refusalOf({ ...create, path: "/a/b/open/x" }, stranger)).toBeUndefined();
+test.each(writes)("such a $kind of an earlier release is applied as it was then", (write) => {
+  expect(guarded(earlier).outcomeOf(write, stranger)).toBe("done");
 });
 
 test("a multi cannot get past the ACL by deleting the parent first", () => {
-  const { outcomeOf, refusalOf } = guarded(earlier);
+  const { outcomeOf } = guarded();
   outcomeOf({ ...create, path: "/a/b" }, owner);
   const operations = [{ kind: "delete", path: "/a/b", version: -1 } as const, deep];
-  expect(refusalOf({ kind: "multi", operations }, stranger)).toBe("PERMISSION_DENIED");
+  expect(outcomeOf({ kind: "multi", operations }, stranger)).toBe("PERMISSION_DENIED");
 });
 
 test("an entry of an earlier release keeps its meaning when it is encoded again", () => {
-  const logged = encodeCommand({ ...issued, operation: deep }, earlier);
+  const logged = encodeCommand({ ...issued, operation: deep, ...earlier });
   expect(Buffer.compare(encodeCommand(decodeCommand(logged)), logged)).toBe(0);
 });

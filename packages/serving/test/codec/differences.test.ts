@@ -6,7 +6,7 @@ test("the log says whether a difference may take a counter out of its range", ()
   const operations = [{ kind: "set", path: "/a", data, version: -1, base }] as const;
   const operation = { kind: "multi", operations } as const;
   const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
-  expect(decodeCommand(encodeCommand(command, new Set())).hasUnboundedSums).toBeUndefined();
-  const readable = encodeCommand(command, new Set(["bounded-sums"]));
-  expect(decodeCommand(readable).hasUnboundedSums).toBe(true);
+  expect(decodeCommand(encodeCommand(command)).hasUnboundedSums).toBeUndefined();
+  const earlier = encodeCommand({ ...command, hasUnboundedSums: true });
+  expect(decodeCommand(earlier).hasUnboundedSums).toBe(true);
 });

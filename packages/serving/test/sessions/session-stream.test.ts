@@ -9,7 +9,14 @@ import { VirtualClock } from "../harness/index.ts";
 
 const session = 7;
 const secret = new Uint8Array(16);
-const hello = { sessionId: session, secret, timeoutMs: 0, create: false, region: "r" };
+const hello = {
+  knowsGroups: true,
+  sessionId: session,
+  secret,
+  timeoutMs: 0,
+  create: false,
+  region: "r",
+};
 
 /** A host that does nothing but have the member and the clock. */
 function hostOf(member: object, clock: VirtualClock): StreamHost {

@@ -48,7 +48,7 @@ function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       const own = await handlers.status(caller);
       return withStores ? { ...own, stores: handlers.storeReports?.(caller) } : own;
     }),
-    operatorCall(topology, ({ withGroups }, caller) => handlers.topology(caller, withGroups)),
+    operatorCall(topology, (_, caller) => handlers.topology(caller)),
     operatorCall(transferLeadership, (request, caller) =>
       handlers.transferLeadership(request, caller),
     ),

@@ -2,8 +2,7 @@ import { MeridianError } from "@meridian/wire";
 
 /**
  * The one adapter between `MeridianError.isUnsent` and the texts that stand for it. grpc-js has
- * only texts for a call without a connection. Detours pass the fact on as a text too, because
- * earlier releases send and match nothing else.
+ * only texts for a call without a connection. Detours pass the fact on as a text too.
  *
  * Only a node that merely passes bytes on may say "not sent" to its caller. Suppose a calls b, and
  * b's handler applies a write, calls c, and fails for want of a connection. That call was not sent,
@@ -24,7 +23,7 @@ const ofLibrary: readonly string[] = [
   "Failed to parse DNS address",
 ];
 
-/** The beginnings that earlier releases take as "not sent", whatever their source. */
+/** The beginnings that a detour's caller takes as "not sent", whatever their source. */
 const onWire: readonly string[] = [...ofLibrary, withoutConnection, withoutDetour, "no server at "];
 
 /** Whether the details of an UNAVAILABLE from grpc-js say that it has not sent the request. */
@@ -32,7 +31,7 @@ export function librarySaysUnsent(details: string): boolean {
   return ofLibrary.some((beginning) => details.startsWith(beginning));
 }
 
-/** Whether an earlier release takes a REGION_UNAVAILABLE with this description as "not sent". */
+/** Whether a REGION_UNAVAILABLE with this description reads as "not sent". */
 export function saysNeverSent(description: string): boolean {
   return onWire.some((beginning) => description.startsWith(beginning));
 }
@@ -47,10 +46,6 @@ export function noDetour(why: string): MeridianError {
  * serves the call itself. It then needs no connection, and a text about one is its handler's.
  */
 export function fromDetour(error: MeridianError, isLastHop: boolean): MeridianError {
-  // A refusal by the carried method comes with details. One by grpc-js has its status as the cause.
-  if (error.code === "UNSUPPORTED" && error.cause !== undefined) {
-    return noDetour("a node on the way runs an earlier release");
-  }
   if (error.isUnsent || !readsAsUnsent(error)) return error;
   const { code, description, hint, retryAfterMs } = error;
   if (isLastHop && !description.startsWith(withoutDetour)) return fromHandler(error);

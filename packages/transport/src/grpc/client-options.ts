@@ -19,6 +19,9 @@ export const WINDOW_BYTES: number = 4 << 20;
  */
 export const FAR_WINDOW_BYTES: number = 16 << 20;
 
+/** How the nodes, the SDK and the command name their release in each call. */
+export const userAgent = "meridian/0.7.0";
+
 /**
  * The settings of a grpc-js client.
  *
@@ -32,6 +35,7 @@ export function clientOptions(
   windowBytes: number = WINDOW_BYTES,
 ): ChannelOptions {
   return {
+    "grpc.primary_user_agent": userAgent,
     "grpc.enable_retries": 0,
     "grpc.retry_buffer_size": 0,
     "grpc.per_rpc_retry_buffer_size": 0,

@@ -32,6 +32,7 @@ import { decompressInTurn } from "./input/compressed-input.ts";
 import { narrowWindowBytes } from "./input/stream-window.ts";
 import { streamsAtFirst } from "./open-streams.ts";
 import { ofOwnPlatform } from "./admission/platform-guard.ts";
+import { ReleaseGuard } from "./admission/release-guard.ts";
 import { addReflection, reflectionPaths } from "./reflection.ts";
 import { servedServices } from "./services.ts";
 import { SignsOfLife } from "./signs-of-life.ts";
@@ -67,6 +68,8 @@ export interface ServeOptions extends Services {
    * default, there are none.
    */
   readonly neighbours?: Neighbours | undefined;
+  /** See `ReleaseGuard`. Without it, nodes of every release may call. */
+  readonly namedOnly?: AbortSignal | undefined;
 }
 
 /** A node's server, bound and running. */
@@ -104,9 +107,11 @@ export async function serve(options: ServeOptions): Promise<Server> {
   };
   const healthService = health.served(serving);
   add(healthService.definition, healthService.handlers, true);
-  const { platformId } = options;
+  const { platformId, namedOnly } = options;
+  const releases = namedOnly && new ReleaseGuard(namedOnly, onRefusal);
   for (const { definition, handlers } of services) {
-    add(definition, platformId ? ofOwnPlatform(definition, handlers, platformId) : handlers, false);
+    const own = platformId ? ofOwnPlatform(definition, handlers, platformId) : handlers;
+    add(definition, releases?.guarded(definition, own) ?? own, false);
   }
   addReflection(
     (definition, handlers) => add(definition, handlers, true),

@@ -11,7 +11,7 @@ export interface Endpoint {
   readonly address: string;
 }
 
-/** What a member says about its cluster. Earlier releases leave some fields out. */
+/** What a member says about its cluster. */
 export type Report = Partial<Omit<IMembership, "members">>;
 
 /**

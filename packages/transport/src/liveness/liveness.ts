@@ -252,7 +252,7 @@ export class Liveness {
     if (hasNewLeader) this.#wake(this.#retries);
   }
 
-  /** Spaces the probes that are not held: those of an earlier release, and of a closed port. */
+  /** Spaces the probes that are not held, such as those of a closed port. */
   #restMs(report: Report | undefined, isSame: boolean): number {
     if (report === undefined) return this.#periodMs / 2;
     return isSame && (report.heldMs ?? 0) < probePeriodMs / 2 ? this.#periodMs : 0;

@@ -1,5 +1,4 @@
 import type { NodeId } from "@meridian/consensus";
-import { MeridianError } from "@meridian/wire";
 import type { EntryPacker } from "./entry-packer.ts";
 import { PeerLink, type PeerLinkOptions } from "./peer-link.ts";
 import type { PeerFrame, PeerMessage } from "./peer.ts";
@@ -21,15 +20,14 @@ const busyMsMax = 60_000;
  * of 1 MB takes four seconds. Heartbeats behind it would arrive too late, and the follower would
  * campaign against a healthy leader.
  *
- * Only messages that may overtake others use this stream. Until it is open, and with peers of
- * earlier releases, everything uses the main stream.
+ * Only messages that may overtake others use this stream. Until it is open, everything uses the
+ * main stream.
  */
 export class Pulse {
   readonly #link: PeerLink;
   readonly #nowMs: () => number;
   #freeAtMs: number;
   #slowUntilMs = -Infinity;
-  #isRefused = false;
 
   constructor(to: NodeId, options: PeerLinkOptions, packer: EntryPacker) {
     const { identity, limits, clock, random, connector } = options;
@@ -48,9 +46,6 @@ export class Pulse {
       birthOf: (peer) => options.birthOf?.(peer),
       platform: () => options.platform?.(),
       onPeerDown: () => undefined,
-      onFailure: (_, error) => {
-        this.#isRefused ||= error instanceof MeridianError && error.code === "UNSUPPORTED";
-      },
     };
     this.#link = new PeerLink(to, own, packer);
   }
@@ -60,7 +55,7 @@ export class Pulse {
    * the remainder for the main stream, or undefined if nothing remains.
    */
   relieve(frame: PeerFrame, bufferedBytes: number): PeerFrame | undefined {
-    if (!this.#isSlow(bufferedBytes) || this.#isRefused) return frame;
+    if (!this.#isSlow(bufferedBytes)) return frame;
     const urgent = frame.messages.filter(mayOvertake);
     const { liveness, livenessAnswer, paceMs } = frame;
     if (urgent.length === 0 && (liveness ?? livenessAnswer ?? paceMs) === undefined) return frame;
@@ -83,7 +78,6 @@ export class Pulse {
 
   /** Records that the main stream is sending a large frame. */
   onLarge(bytes: number): void {
-    if (this.#isRefused) return;
     const nowMs = this.#nowMs();
     const untilMs = Math.max(this.#slowUntilMs, nowMs) + bytes / bytesPerMsMin;
     this.#slowUntilMs = Math.min(untilMs, nowMs + busyMsMax);

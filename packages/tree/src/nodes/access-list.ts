@@ -25,7 +25,7 @@ export interface AccessEntry {
 export type AccessList = readonly AccessEntry[];
 
 /**
- * An entry that permits nothing. While some members lack the `null-data` ability, it marks a node
+ * An entry that permits nothing. In data of releases without null data, it marks a node
  * that was created with null data. It applies until the node's data is first set.
  */
 export const nullDataMark: AccessEntry = { permissions: 0, scheme: "zookeeper", id: "no-data" };

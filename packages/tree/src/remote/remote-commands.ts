@@ -92,7 +92,7 @@ export function seedRemote(
 }
 
 /**
- * Applies a range as releases without the `whole-copies` ability do: at once, so that the mirror
+ * Applies a range as releases that did not number its parts did: at once, so that the mirror
  * mixes two states until the last range. Readers are refused what it changes in a known mirror.
  */
 function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {

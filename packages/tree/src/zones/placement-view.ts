@@ -5,7 +5,6 @@ import {
   zonesPath,
   type ZoneTable,
 } from "@meridian/zones";
-import type { Lacking } from "../abilities.ts";
 import type { Absence } from "./absences.ts";
 import { backupCoverage, type ZoneBackup } from "../backups/backup-coverage.ts";
 import type { BackupRecord } from "../backups/backup-records.ts";
@@ -147,8 +146,8 @@ export class PlacementView extends ContentView {
    * Returns a replacement for a command that refers to data that this log may not hold. Returns
    * undefined for any other command.
    */
-  standInFor(command: Command, lacking: Lacking | undefined): Command | undefined {
-    return standInFor(this.#state.holding, command, lacking);
+  standInFor(command: Command): Command | undefined {
+    return standInFor(this.#state.holding, command);
   }
 
   /** Whether any zone requires writes to be acknowledged by other regions. */

@@ -1,5 +1,4 @@
 import { mayHold, type ZoneTable } from "@meridian/zones";
-import { type Lacking, lackingFor } from "../abilities.ts";
 import type { Command, Operation } from "../command.ts";
 import { pathOf } from "../keys/key-path.ts";
 import type { Holding } from "../groups/holding.ts";
@@ -57,22 +56,17 @@ export function writtenPaths(operation: Operation): readonly string[] {
  * the cached response. Otherwise it is refused with MOVED, whatever the zone table says by then: an
  * entry ahead of it may bring the zone here.
  */
-export function standInFor(
-  holding: Holding,
-  command: Command,
-  lacking: Lacking | undefined,
-): Command | undefined {
+export function standInFor(holding: Holding, command: Command): Command | undefined {
   const root = withheldRoot(holding, command.operation);
   if (root === undefined) return undefined;
   const message = `zone ${root} was not at ${holding.cluster} when the write arrived`;
   const operation = { kind: "refuse", message, code: "MOVED" } as const;
-  const probe = probeOf(root, command);
-  return lacking && lackingFor(operation, lacking) ? probe : { ...probe, operation };
+  return { ...probeOf(root, command), operation };
 }
 
 /**
  * A write that reveals only a zone's root, whose name all regions may hold, and changes nothing.
- * Every release refuses it with MOVED while the zone is elsewhere.
+ * The tree refuses it with MOVED while the zone is elsewhere.
  */
 export function probeOf(root: string, command: Command): Command {
   const { session, sequence, acknowledged, timeMs, attachment = 0 } = command;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lackingFor, type Operation, revocationsPath, serialTarget } from "../../src/index.ts";
+import { type Operation, revocationsPath, serialTarget } from "../../src/index.ts";
 import { Cluster, create, set } from "../support/cluster.ts";
 
 const ann = "meridian://shop/any/admin/ann";
@@ -48,10 +48,6 @@ test.each([
   listOf({ target: web, until: 1 }),
 ])("a malformed list is refused (%#)", (text) => {
   expect(refusalOf(set(revocationsPath, text), ann)).toMatch(/^BAD_ARGUMENTS/);
-});
-
-test("no list is written before an upgrade is finalized", () => {
-  expect(lackingFor(create(revocationsPath, "[]"), new Set(["revocations"]))).toBe("revocations");
 });
 
 test("a serial number is the same as every tool prints it", () => {

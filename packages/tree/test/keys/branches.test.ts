@@ -1,11 +1,5 @@
 import { expect, test } from "vitest";
-import {
-  lackingFor,
-  order,
-  storeMark,
-  type ValueOperation,
-  type ValueTest,
-} from "../../src/index.ts";
+import { order, storeMark, type ValueOperation, type ValueTest } from "../../src/index.ts";
 import { bytes } from "../support/bytes.ts";
 import { Cluster, codeOf, create } from "../support/cluster.ts";
 
@@ -101,12 +95,4 @@ test("access rules judge the steps that apply, and only a node may skip them", (
   expect(cluster.tree.stat(`${root}/app/a`)).toBeUndefined();
   const earlier = { kind: "values", operations: [put("/app/a")] } as const;
   expect(codeOf(cluster.apply(earlier, { identities: ["etcd:ann"] }))).toBe("PERMISSION_DENIED");
-});
-
-test("branches and writes for a caller wait for all members to be upgraded", () => {
-  const lacking = new Set(["transactions"] as const);
-  const plain = { kind: "values", operations: [put("/a")] } as const;
-  expect(lackingFor(plain, lacking)).toBeUndefined();
-  expect(lackingFor({ ...plain, isForCaller: true }, lacking)).toBe("transactions");
-  expect(lackingFor({ ...plain, operations: branch([], []) }, lacking)).toBe("transactions");
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Command, type Operation, readableBy } from "../../src/index.ts";
+import type { Command, Operation } from "../../src/index.ts";
 import { Cluster, codeOf, zones } from "../support/cluster.ts";
 
 const most = Number.MAX_SAFE_INTEGER;
@@ -27,8 +27,6 @@ test("a difference that would take a counter out of its range is refused", () =>
   expect(afterAdding(1 - most, -2)).toEqual(["TOO_LARGE", String(1 - most)]);
 });
 
-test("beside a member of an earlier release, all members apply it as that one does", () => {
-  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation: addition(2) };
-  const { hasUnboundedSums = false } = readableBy(command, new Set(["bounded-sums"]));
-  expect(afterAdding(most, 1, { hasUnboundedSums })).toEqual(["", String(most + 1)]);
+test("an entry of an earlier release is applied as it was then", () => {
+  expect(afterAdding(most, 1, { hasUnboundedSums: true })).toEqual(["", String(most + 1)]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Command, readableBy } from "../../src/index.ts";
+import type { Command } from "../../src/index.ts";
 import { identitiesMax } from "../../src/provisional/write-identities.ts";
 import { Cluster, codeOf, set, zones } from "../support/cluster.ts";
 
@@ -43,10 +43,4 @@ test("a home that may have forgotten a write says so, also after a restart", () 
   const lost = identityOf("lost");
   expect(claim({ ...lost, after: { ...lost.after, incarnation: 99 } })).toBe("NO_NODE");
   expect(claim(lost)).toBe("");
-});
-
-test("a member of an earlier release gets no identity", () => {
-  const issued = { session: 1, sequence: 1, acknowledged: 0, timeMs: 1 };
-  const command = { ...issued, operation: set("/a", ""), identity: home().identityOf("a") };
-  expect(readableBy(command, new Set(["write-identities"])).identity).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lackingFor, type Operation } from "../../src/index.ts";
+import type { Operation } from "../../src/index.ts";
 import { Cluster, codeOf, set, zones } from "../support/cluster.ts";
 
 type Part = Extract<Operation, { kind: "seed-remote" }>;
@@ -124,15 +124,6 @@ test("the zone table of a copy takes effect at once, and the rest with the last 
     expect(us.tree.ownership("/app/a").zone.prefix).toBe("/app");
   }
   expect(textsAt(us, ["/app/a", "/global/a"])).toBe("new,new");
-});
-
-test("numbered parts wait for a finalized upgrade", () => {
-  const [part] = partsOf(new Cluster("eu"));
-  const lacking = new Set(["whole-copies"] as const);
-  expect([1, 0].map((number) => lackingFor({ ...part!, part: number }, lacking))).toEqual([
-    "whole-copies",
-    undefined,
-  ]);
 });
 
 test("an extended history keeps 64 MiB more, and no longer than asked", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exceedsFirstBounds, lackingFor, type Operation, readableBy } from "../../src/index.ts";
+import { exceedsFirstBounds, type Operation } from "../../src/index.ts";
 import { Cluster, codeOf, create } from "../support/cluster.ts";
 
 const mebibyte = 1024 * 1024;
@@ -47,21 +47,14 @@ test.each(edges)(
         codeOf(new Cluster("global").apply(operation, { hasFirstBounds: true })),
         codeOf(new Cluster("global").apply(operation)),
         exceedsFirstBounds(operation),
-        lackingFor(operation, new Set(["sizes"])),
       ];
     });
     expect(outcomes).toEqual([
-      ["", "", false, undefined],
-      [code, "", true, "sizes"],
+      ["", "", false],
+      [code, "", true],
     ]);
   },
 );
-
-test("a large command that reaches the log of a mixed cluster is refused by every member", () => {
-  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation: parts(129) };
-  expect(readableBy(command, new Set(["sizes"])).hasFirstBounds).toBe(true);
-  expect(readableBy(command, new Set(["quotas"])).hasFirstBounds).toBeUndefined();
-});
 
 test("long paths of another cluster are void in the log of an earlier release", () => {
   const [global, region] = [new Cluster("global"), new Cluster("eu")];

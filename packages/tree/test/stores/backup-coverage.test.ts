@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import {
   backupCoverage,
   type BackupReport,
-  lackingFor,
   nextIncarnation,
   type SavedZone,
   type Zone,
@@ -146,10 +145,4 @@ test("a cluster that starts from a copy has no record of the lost history", () =
   const next = { founding, quotas: bytes(""), incarnation: 2, index: 99 };
   const records = nextIncarnation(recordsOf(eu.tree), { ...next, clock: { ms: 0, counter: 0 } });
   expect(restored([...records]).backups).toEqual([]);
-});
-
-test("members of earlier releases get neither kind of entry", () => {
-  const lacking = new Set(["backup-reports"] as const);
-  expect(lackingFor({ kind: "report-backup", report: reportOf([]) }, lacking)).toBeDefined();
-  expect(lackingFor({ kind: "forget-backup", location: "" }, lacking)).toBeDefined();
 });

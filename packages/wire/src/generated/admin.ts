@@ -1539,10 +1539,7 @@ export function readMemberProgress(r: Reader): IMemberProgress {
 
 /** Requests the nodes and zones. */
 export interface ITopologyRequest {
-  /**
-   * Whether the caller can route to groups. If false, the response omits their members, which
-   * the caller would take for regions, and the mirrors of their zones.
-   */
+  /** Ignored. A node of the previous release omits the groups without it. */
   readonly withGroups: boolean;
 }
 /** Codec of TopologyRequest. */

@@ -292,7 +292,7 @@ export interface IHello {
    * `attachment` above that of every earlier stream, so this stream takes the session over.
    */
   readonly takesOver: boolean;
-  /** Whether the client can follow MOVED to a group. If false, it gets UNSUPPORTED instead. */
+  /** Whether the client can follow MOVED to a group. A hello without it gets UNSUPPORTED. */
   readonly knowsGroups: boolean;
   /** Root of the door that sends the hello. A session can be resumed only at doors of its root. */
   readonly store: string;
@@ -1411,7 +1411,7 @@ export interface IKeepSessions {
   readonly open: boolean;
   /** Sessions to end because their clients have closed them. */
   readonly closed: readonly IKeptSession[];
-  /** Root of a deleted store, all of whose sessions end. Only nodes may set it. */
+  /** Unused. */
   readonly deletedStore: string;
 }
 /** Codec of KeepSessions. */

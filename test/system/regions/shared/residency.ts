@@ -153,7 +153,10 @@ async function resumedWrites(address: string, writes: readonly object[]): Promis
       const requests = create
         ? []
         : writes.map((write, at) => ({ ...write, id: at + 1, sequence: at + 1 }));
-      stream.send({ hello: { ...session, create, attachment: create ? 1 : 2 }, requests });
+      stream.send({
+        hello: { knowsGroups: true, ...session, create, attachment: create ? 1 : 2 },
+        requests,
+      });
       await until(
         "answers",
         20_000,

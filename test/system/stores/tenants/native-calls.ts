@@ -74,7 +74,13 @@ let sessions = 100;
 function callsOf([name, operation]: readonly [string, object]): readonly NativeCall[] {
   const request = { [name]: operation, id: 1 };
   const sequence = Number(["create", "set", "delete", "multi", "setAccess"].includes(name));
-  const hello = { sessionId: (sessions += 1), secret: Buffer.alloc(16), create: true, region };
+  const hello = {
+    knowsGroups: true,
+    sessionId: (sessions += 1),
+    secret: Buffer.alloc(16),
+    create: true,
+    region,
+  };
   const frame = { hello: { ...hello, timeoutMs: 60_000 }, requests: [{ ...request, sequence }] };
   const inSession = { method: "Coordination/Session", request: frame };
   const plain = {
@@ -148,7 +154,13 @@ export function callsAgainst(root: string, lease: object) {
       if (method === "Changes/Follow") return follow(root);
       return { method, request: managing(root)[method] ?? {} };
     });
-  const hello = { sessionId: 99, secret: Buffer.alloc(16), create: true, store: root };
+  const hello = {
+    knowsGroups: true,
+    sessionId: 99,
+    secret: Buffer.alloc(16),
+    create: true,
+    store: root,
+  };
   const denied = [
     ...everyMethod.filter(({ method }) => !answering.includes(method)),
     ...Object.entries(operations).flatMap(callsOf),

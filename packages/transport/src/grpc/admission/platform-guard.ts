@@ -15,11 +15,15 @@ const adminPaths: ReadonlySet<string> = new Set(
   Object.values(AdminService).map(({ path }) => path),
 );
 
-interface Call {
+/** What a guard uses of a call. */
+export interface Call {
   readonly metadata: Metadata;
   emit(event: "error", status: Partial<StatusObject>): unknown;
+  once(event: "cancelled", listener: () => void): unknown;
 }
-type Handler = (call: Call, callback?: (status: Partial<StatusObject>) => void) => void;
+
+/** The handler of any kind of method. Only those with a single response have a callback. */
+export type Handler = (call: Call, callback?: (status: Partial<StatusObject>) => void) => void;
 
 /**
  * Wraps handlers so that they reject callers from another platform, which reach this node at a
@@ -38,12 +42,21 @@ export function ofOwnPlatform(
       const [theirs] = call.metadata.get(platformKey);
       const refusal = theirs === undefined ? undefined : refuse(String(theirs), own(), isAdmin);
       if (refusal === undefined) (handler as unknown as Handler)(call, callback);
-      else if (callback === undefined) call.emit("error", statusOf(refusal));
-      else callback(statusOf(refusal));
+      else refuseCall(call, callback, refusal);
     };
     return [name, guard];
   });
   return Object.fromEntries(guarded) as Handlers;
+}
+
+/** Ends a call with a refusal. */
+export function refuseCall(
+  call: Call,
+  callback: Parameters<Handler>[1],
+  refusal: MeridianError,
+): void {
+  if (callback === undefined) call.emit("error", statusOf(refusal));
+  else callback(statusOf(refusal));
 }
 
 function refuse(theirs: string, own: string, isAdmin: boolean): MeridianError | undefined {
