@@ -27,7 +27,7 @@ const own = nodes.filter((node) => node.region === "a" && node.role.startsWith("
 /** A cluster, by default region `a`, whose nodes restart when they are replaced. */
 function platform(
   sick?: string,
-  { name: cluster = "a", first = "a-2", of = own, installed = "0.5.0" } = {},
+  { name: cluster = "a", first = "a-2", of = own, installed = "0.6.0" } = {},
 ) {
   const steps: string[] = [];
   const startedAtMs = new Map(of.map(({ name }) => [name, -1_000]));
@@ -42,7 +42,7 @@ function platform(
       cluster,
       leader,
       uptimeMs,
-      version: versions.get(name) ?? "0.5.0",
+      version: versions.get(name) ?? "0.6.0",
     };
     const status = name === sick ? undefined : StatusResponse.decode(StatusResponse.encode(said));
     const place = { node: name, region, role, group: "", cluster, address };
@@ -123,10 +123,10 @@ test("leadership that had to leave its region returns to it", async () => {
 });
 
 test.each([
-  ["skips the nodes that are done", "0.5.0", ["a-3", "a-2"]],
+  ["skips the nodes that are done", "0.6.0", ["a-3", "a-2"]],
   [
     "replaces them again if another release is installed now",
-    "0.4.0",
+    "0.7.0",
     ["a-3", "a-observer-1", "a-1", "a-2"],
   ],
 ])("a resumed upgrade %s", async (_, installed, replaced) => {
@@ -140,4 +140,22 @@ test.each([
   expect(steps.filter((step) => step.endsWith("done"))).toEqual(
     replaced.map((name) => `${name} done`),
   );
+});
+
+test.each([
+  [
+    "0.5.0",
+    [],
+    "a-3 runs 0.5.0, and a rolling upgrade starts from a finalized 0.6.0 only: stop all",
+  ],
+  ["0.6.0", ["layouts"], "which is not finalized"],
+])("no node is stopped while one runs %s and lacks %j", async (version, lacking, message) => {
+  const { actions, steps } = platform();
+  const fleet = await actions.look();
+  const views = fleet.nodes.map((view) => {
+    return view.node === "a-3" ? { ...view, status: { ...view.status!, version, lacking } } : view;
+  });
+  const look = () => Promise.resolve({ ...fleet, nodes: views });
+  await expect(upgradeFleet(own, { ...actions, look })).rejects.toThrow(message);
+  expect(steps).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import {
   canHandOver,
+  checkRollable,
   leadersOf,
   runUpgrade,
   upgradeOrder,
@@ -35,7 +36,9 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
   const { begun, done, left } = progress;
   const platform = platformOf(nodes, choice);
   if (choice.dryRun === true) {
-    const leaders = leadersOf(await lookAtFleet(platform));
+    const fleet = await lookAtFleet(platform);
+    checkRollable(fleet);
+    const leaders = leadersOf(fleet);
     const order = upgradeOrder(left, leaders);
     if (choice.output === "json") await printJson({ done, order: order.map(({ name }) => name) });
     else {

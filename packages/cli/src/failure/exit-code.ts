@@ -89,6 +89,7 @@ const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode
     NOT_WHOLE: exitCodes.unavailable,
     REGION_UNAVAILABLE: exitCodes.unavailable,
     DEADLINE: exitCodes.unavailable,
+    CHANGE_REFUSED: exitCodes.conflict,
     ABORTED: exitCodes.failure,
     FAILED: exitCodes.failure,
   } satisfies Record<FleetErrorCode, ExitCode>,

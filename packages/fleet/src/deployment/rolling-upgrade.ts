@@ -1,6 +1,7 @@
 import type { ClusterStatus, FleetStatus, NodeView } from "@meridian/admin";
 import { baseName, clusterOf, tierOf } from "@meridian/server/topology";
 
+import { FleetError } from "../fleet-error.ts";
 import type { FleetNode } from "./fleet.ts";
 import { hasCaughtUp } from "./readiness.ts";
 
@@ -61,6 +62,7 @@ export async function upgradeFleet(
   const unchecked = [...earlier];
   while (left.size > 0) {
     const fleet = await actions.look();
+    checkRollable(fleet);
     const [next] = upgradeOrder([...left.values()], leadersOf(fleet));
     if (next === undefined) return;
     const trouble = troubleBeside(next, fleet);
@@ -76,6 +78,29 @@ export async function upgradeFleet(
     }
     actions.onDone(next, [...left.values()]);
     if (leadersOf(fleet).has(next.name)) await returnLeadership(next, actions);
+  }
+}
+
+/** The only earlier release whose nodes work beside this one's. */
+const previousRelease = "0.6.0";
+
+/**
+ * Checks that this release can take part in a running platform.
+ * @throws {FleetError} CHANGE_REFUSED if a node runs an older release than the previous one, or the
+ * upgrade to that is not finalized.
+ */
+export function checkRollable({ nodes }: FleetStatus): void {
+  for (const { node, status } of nodes) {
+    if (status === undefined) continue;
+    const { version, lacking } = status;
+    const order = version.localeCompare(previousRelease, "en", { numeric: true });
+    if (order > 0 || (order === 0 && lacking.length === 0)) continue;
+    const [cause, remedy] =
+      order < 0
+        ? [`runs ${version}`, "stop all nodes, install this release, and start them again"]
+        : [`runs ${version}, which is not finalized`, "run `meridian fleet finalize` first"];
+    const rule = `a rolling upgrade starts from a finalized ${previousRelease} only`;
+    throw new FleetError("CHANGE_REFUSED", `${node} ${cause}, and ${rule}: ${remedy}`);
   }
 }
 
