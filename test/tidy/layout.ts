@@ -48,6 +48,7 @@ export function crowdBreaches(paths: readonly string[]): Breach[] {
 const explained: readonly string[] = ["packages", "protos", "deploy", "test"];
 
 const topLevel: readonly string[] = [
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   "LICENSE",
   "README.md",

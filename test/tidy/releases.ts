@@ -2,7 +2,7 @@ import { type Breach, type TextFile, breach } from "./repository.ts";
 
 /**
  * Finds earlier releases and commits on a page of the manual, which describes only the release
- * `current`. What an upgrade needs stands on one page, by version.
+ * `current`. What an upgrade needs stands in the changelog, by version.
  */
 export function releaseBreaches({ path, text }: TextFile, current: string): Breach[] {
   const found = (pattern: RegExp) => [...text.matchAll(pattern)];
@@ -15,12 +15,12 @@ export function releaseBreaches({ path, text }: TextFile, current: string): Brea
   const report = ({ 0: words, index }: RegExpExecArray, remedy: string): Breach =>
     breach(path, text.slice(0, index).split("\n").length, `"${words}": ${remedy}`);
   return [
-    ...releases.map((match) => report(match, `move this to ${upgradePages[0]}`)),
+    ...releases.map((match) => report(match, "move this to CHANGELOG.md")),
     ...found(commit).map((match) => report(match, "name a version, not a commit")),
   ];
 }
 
-/** The pages that may name earlier releases. The second links to the first. */
+/** The pages that may name earlier releases. */
 const upgradePages: readonly string[] = ["docs/operating/upgrading.md", "docs/known-issues.md"];
 
 /** Three numbers that are no part of an IP address. */

@@ -27,7 +27,7 @@ export class Manual {
     const files = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
       .filter((path) => path.endsWith(".md"))
       .map((path) => `docs/${path.replaceAll(sep, "/")}`);
-    this.pages = ["README.md", "CONTRIBUTING.md", ...files]
+    this.pages = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", ...files]
       .map(pageAt)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   }
