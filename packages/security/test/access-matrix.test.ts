@@ -70,7 +70,13 @@ const members: readonly Caller[] = [...readers, "client", "writer", "other regio
 const admins: readonly Caller[] = ["admin"];
 const version = 77;
 const hello = { knowsGroups: true, sessionId: 0, region: "eu" };
-const session = { secret: Buffer.alloc(16, 1), timeoutMs: 60_000, create: true, region: "eu" };
+const session = {
+  knowsGroups: true,
+  secret: Buffer.alloc(16, 1),
+  timeoutMs: 60_000,
+  create: true,
+  region: "eu",
+};
 const operations = [{ check: { path, version: -1 } }, { set: { path, data, version: -1 } }];
 const plainSession = sessionString(Buffer.alloc(sessionNonceBytes, 1), path);
 const contending = { request: { path, session: plainSession }, may: readers };

@@ -195,7 +195,9 @@ export class GuardedNode {
       caller,
     );
     const requests = [{ id: 1, consistency: Consistency.EVENTUAL, ...request }];
-    handler.onFrame(ClientFrame.decode(ClientFrame.encode({ hello, requests })));
+    handler.onFrame(
+      ClientFrame.decode(ClientFrame.encode({ hello: { knowsGroups: true, ...hello }, requests })),
+    );
     await this.settle();
     return received;
   }

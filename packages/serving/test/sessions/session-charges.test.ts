@@ -60,7 +60,7 @@ function scene() {
       handler.onFrame(ClientFrame.decode(bytes), bytes.byteLength);
       await time.run(10);
     };
-    await send({ hello });
+    await send({ hello: { knowsGroups: true, ...hello } });
     let id = 0;
     const ask = async (requests: readonly Encodable<IRequest>[]): Promise<void> => {
       for (let at = 0; at < requests.length; at += 50)
