@@ -108,7 +108,7 @@ class Idlers implements Disposable {
     const endpoints = cluster.nodes.map(({ address }) => address);
     const plan: IdlerPlan = { endpoints, siblings, sessions: Math.ceil(sessions / processes) };
     for (let started = 0; started < processes; started += 1) {
-      const child = fork(program, [], { execArgv: [] });
+      const child = fork(program);
       this.#tallies.set(child, undefined);
       child.on("message", (tally) => this.#tallies.set(child, tally as IdlerTally));
       child.send(plan);

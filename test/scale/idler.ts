@@ -40,7 +40,5 @@ async function open({ endpoints, sessions, siblings }: IdlerPlan): Promise<void>
   await Promise.all(Array.from({ length: openers }, opener));
 }
 
-// grpc-js formats two stack traces for each lost stream, and tsx would map them to the sources.
-process.setSourceMapsEnabled(false);
 process.once("message", (plan: IdlerPlan) => void open(plan));
 process.once("disconnect", () => process.exit(0));

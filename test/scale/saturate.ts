@@ -126,8 +126,7 @@ export class Floods implements Disposable {
     const { sessions, processes, bytes } = options;
     const endpoints = cluster.nodes.map(({ address }) => address);
     this.#children = Array.from({ length: processes }, () => {
-      const execArgv: string[] = [];
-      const child = fork(program, [], { execArgv, stdio: ["ignore", "inherit", "inherit", "ipc"] });
+      const child = fork(program, [], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
       child.on("message", (tally) => this.#tallies.set(child, tally as FloodTally));
       const share = Math.ceil(sessions / processes);
       const plan: FloodPlan = { endpoints, region, sessions: share, paths, bytes };

@@ -7,8 +7,8 @@ import { root } from "../../system/support/program.ts";
 /** Files beside the counting code that only compare, print or plant. */
 const bystanders = /\/(?:comparison|main|regressions)\.ts$/;
 
-/** Dependencies for development that compile the counted sources. */
-const compilers = /\/(?:esbuild|tsx)$/;
+/** The dependency for development that compiles the counted sources. */
+const compiler = "node_modules/esbuild";
 
 /** Identifies the running build of Node. Builds of one version differ too, as in their zlib. */
 export function nodeHash(): string {
@@ -20,6 +20,7 @@ export function countingHash(name: string): string {
   const files = [
     ...filesIn("test/benchmarks/counts/"),
     ...filesIn("test/benchmarks/lone/"),
+    "test/benchmarks/baseline/sources.mjs",
     "test/benchmarks/still-time.ts",
     "test/scene-runtime.ts",
   ];
@@ -32,7 +33,7 @@ function dependencies(): string[] {
   const { packages } = JSON.parse(textOf("package-lock.json")) as LockFile;
   return Object.entries(packages)
     .filter(([path, { link }]) => path.includes("node_modules/") && link !== true)
-    .filter(([path, { dev }]) => dev !== true || compilers.test(path))
+    .filter(([path, { dev }]) => dev !== true || path === compiler)
     .map(([path, { version }]) => `${path}@${version}`);
 }
 

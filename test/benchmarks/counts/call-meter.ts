@@ -43,8 +43,7 @@ export class CallMeter {
       const file = placeOf(url);
       for (const { functionName, ranges } of functions) {
         const count = ranges[0]?.count ?? 0;
-        // The TypeScript loader injects calls to `__name` to name functions.
-        if (count === 0 || functionName === "__name") continue;
+        if (count === 0) continue;
         calls += count;
         const key = `${file} ${functionName}`;
         byFunction.set(key, (byFunction.get(key) ?? 0) + count);
@@ -58,9 +57,9 @@ export class CallMeter {
   takeEach(): readonly (readonly [string, string, number])[] {
     return this.#takeScripts().flatMap(({ url, functions }) => {
       const file = placeOf(url);
-      return functions
-        .filter(({ functionName }) => functionName !== "__name")
-        .map(({ functionName, ranges }) => [file, functionName, ranges[0]?.count ?? 0] as const);
+      return functions.map(
+        ({ functionName, ranges }) => [file, functionName, ranges[0]?.count ?? 0] as const,
+      );
     });
   }
 

@@ -52,8 +52,7 @@ export class ExamplePrograms {
 
   /** Runs all pages in sequence, and calls `ended` after each. */
   async run(ended: (end: ProgramEnd) => void): Promise<void> {
-    const args = [join(this.#folder, "main.ts")];
-    const child = spawn(process.execPath, args, {
+    const child = spawn(process.execPath, [join(this.#folder, "main.ts")], {
       cwd: this.#folder,
       env: cleanEnvironment(),
       stdio: ["ignore", "pipe", "inherit"],
@@ -69,12 +68,15 @@ export class ExamplePrograms {
 }
 
 const compilerOptions = {
-  target: "ES2023",
-  lib: ["ES2023", "ESNext.Disposable"],
+  target: "ESNext",
+  lib: ["ESNext"],
   module: "NodeNext",
   moduleDetection: "force",
   strict: true,
   noUncheckedIndexedAccess: true,
+  // Node runs the programs by stripping their types.
+  erasableSyntaxOnly: true,
+  verbatimModuleSyntax: true,
   allowImportingTsExtensions: true,
   skipLibCheck: true,
   noEmit: true,
