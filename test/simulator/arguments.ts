@@ -13,6 +13,8 @@ export interface Request {
   readonly plant: string | undefined;
   /** Planted bugs to run until each is caught. If undefined, the seed range is run instead. */
   readonly hunted: readonly Plant[] | undefined;
+  /** Whether the seed that catches a hunted bug is written to the table of such seeds. */
+  readonly keepsSeeds: boolean;
   /** The scenarios whose fresh seeds are run, and for how long, in place of the seed range. */
   readonly fresh: { readonly scenarios: readonly string[]; readonly forMs: number } | undefined;
   /** Whether the kept seeds are run in place of the seed range. */
@@ -33,13 +35,16 @@ export function helpText(): string {
   return `Runs the real code on virtual time, network and disk, under faults drawn from seeds.
 
   npm run simulate -- --seeds A..B [--scenario NAME] [--plant BUG|list|all] [-o json]
+  npm run simulate -- --plant BUG|all [--keep-seeds] [-o json]
   npm run simulate -- --fresh MINUTES [--scenario NAME] [--workers N]
   npm run simulate -- --kept
 
   --seeds A..B      seeds to run, both included; one number runs one seed
   --scenario NAME   ${[...scenarios.keys()].join(", ")}; default: ${defaultScenario}
-  --plant BUG       puts a known bug in first; the run should catch it. Without seeds: hunts it
-                    until it is caught. list: names them; all: hunts each and prints the score
+  --plant BUG       puts a known bug in first; the run should catch it. Without seeds: tries
+                    the seed that caught it last, and then others until it is caught. list: names
+                    them; all: hunts each and prints the score
+  --keep-seeds      writes the seed that catches a hunted bug to test/simulator/plants/seeds.tsv
   --fresh MINUTES   runs fresh seeds of all scenarios at the lowest priority, on one worker by
                     default, and appends those that fail to test/simulator/failing-seeds.tsv
   --kept            runs the seeds in that file again
@@ -81,8 +86,9 @@ export function requestOf(argv: readonly string[]): Request | undefined {
   const json = isJson(values.output);
   const only = values.seeds === undefined ? plants.filter(({ name }) => name === plant) : undefined;
   const hunted = plant === "all" ? plants : only;
+  const keepsSeeds = keepsSeedsOf(values["keep-seeds"], hunted);
   const workers = workersOf(values.workers);
-  return { ...range, scenario, plant, hunted, fresh, kept, json, events, workers };
+  return { ...range, scenario, plant, hunted, keepsSeeds, fresh, kept, json, events, workers };
 }
 
 /** @throws {UsageError} unless the options choose seeds in one way. */
@@ -100,6 +106,12 @@ function refuseOthers(values: object, option: string, taken: readonly string[]):
   if (option in values && other !== undefined) {
     throw new UsageError(`--${option} cannot be combined with --${other}`);
   }
+}
+
+function keepsSeedsOf(isGiven: boolean | undefined, hunted: Request["hunted"]): boolean {
+  if (isGiven === undefined) return false;
+  if (hunted !== undefined && hunted.length > 0) return true;
+  throw new UsageError("--keep-seeds is for a hunt: --plant BUG or --plant all, without --seeds");
 }
 
 function freshOf(minutes: string | undefined, scenario: string | undefined): Request["fresh"] {
@@ -142,6 +154,7 @@ function parsed(argv: readonly string[]) {
     workers: text,
     fresh: text,
     kept: flag,
+    "keep-seeds": flag,
     events: flag,
     output: { ...text, short: "o" },
     help: { ...flag, short: "h" },

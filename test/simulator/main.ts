@@ -1,7 +1,8 @@
 import { constants, setPriority } from "node:os";
 import { helpText, type Request, requestOf, UsageError } from "./arguments.ts";
+import { catchingSeeds, catchingSeedsFile, keepCatchingSeed } from "./catching-seeds.ts";
 import { failingSeedsFile, keepFailing, replayKept } from "./failing-seeds.ts";
-import { huntAll } from "./hunt.ts";
+import { type Hunted, huntAll } from "./hunt.ts";
 import { misfit, type Plant } from "./plant.ts";
 import { plantOf, plants } from "./plants/index.ts";
 import { jsonReport, textReport } from "./report.ts";
@@ -60,13 +61,18 @@ async function runKept({ fresh, workers = 1 }: Request, stop: AbortController): 
 /** Hunts each planted bug. @returns 1 if any escaped. */
 async function huntEach(
   wanted: readonly Plant[],
-  { json, workers }: Request,
+  { json, workers, keepsSeeds }: Request,
   signal: AbortSignal,
 ): Promise<number> {
   const startedMs = performance.now();
-  const hunted = await huntAll(wanted, workers, signal, (one) => {
+  const onHunted = (one: Hunted): void => {
     if (!json) process.stdout.write(`${huntedLine(one)}\n`);
-  });
+    if (keepsSeeds && one.seed !== undefined) {
+      keepCatchingSeed(catchingSeedsFile, one.plant.name, one.seed);
+    }
+  };
+  const keptSeeds = catchingSeeds(catchingSeedsFile);
+  const hunted = await huntAll(wanted, { keptSeeds, workers, signal, onHunted });
   process.stdout.write(scoreOf(hunted, performance.now() - startedMs, json));
   if (hunted.some(({ seed }) => seed === undefined) && !signal.aborted) return 1;
   return signal.aborted ? 130 : 0;

@@ -16,7 +16,7 @@ export interface Plant extends SourceChange {
   readonly what: string;
   /** The scenario that must detect the bug. */
   readonly scenario: string;
-  /** Maximum number of seeds to try, starting from 1. */
+  /** Maximum number of seeds to try, starting from 1, unless the kept seed catches the bug. */
   readonly seedsMax: number;
 }
 

@@ -2,11 +2,17 @@
 import { expect, test } from "vitest";
 import { simulate } from "./command.ts";
 import { Fleet } from "./fleet.ts";
-import { huntAll } from "./hunt.ts";
+import { huntAll, type HuntOptions } from "./hunt.ts";
 import type { Plant } from "./plant.ts";
 import { plants } from "./plants/index.ts";
 import type { Outcome } from "./scenario.ts";
 import { huntedLine, scoreOf } from "./score.ts";
+
+const fromSeedOne: HuntOptions = {
+  keptSeeds: new Map(),
+  workers: 1,
+  signal: new AbortController().signal,
+};
 
 test("the same seeds do the same in fresh processes", async () => {
   const runs = [await simulate("--seeds", "3..4", "-o", "json"), await simulate("--seeds", "3..4")];
@@ -45,8 +51,7 @@ test("a bug whose text is not there once has escaped, and the others are hunted"
     { ...sound, find: "e" },
     { ...sound, file: "packages/consensus/src/gone.ts" },
   ];
-  const { signal } = new AbortController();
-  const hunted = await huntAll([...unfit, sound], 1, signal, () => undefined);
+  const hunted = await huntAll([...unfit, sound], fromSeedOne);
   expect(hunted.map(({ seed, tried }) => [seed !== undefined, tried > 0])).toEqual([
     [false, false],
     [false, false],
@@ -65,7 +70,7 @@ test("a patch that names something undefined has not been caught", async () => {
   const [sound] = plants.filter(({ name }) => name === "watch-backwards");
   if (sound === undefined) throw new Error("there is no such plant");
   const stale = { ...sound, replace: "  for (const place of renamedLongAgo) {" };
-  const hunted = await huntAll([stale], 1, new AbortController().signal, () => undefined);
+  const hunted = await huntAll([stale], fromSeedOne);
   expect(hunted).toMatchObject([
     { seed: undefined, noticed: expect.stringContaining("does not run: ReferenceError") },
   ]);
