@@ -1,38 +1,21 @@
 import { expect, test } from "vitest";
 import { requestOf, UsageError } from "./arguments.ts";
+import { catchingSeeds, catchingSeedsFile } from "./catching-seeds.ts";
 import { simulate } from "./command.ts";
-import { backends } from "./backends/backends.ts";
 import { core } from "./core/core.ts";
-import { settings } from "./core/settings.ts";
-import { hierarchy } from "./hierarchy/hierarchy.ts";
-import { localReads } from "./local-reads/local-reads.ts";
 import { occurrences } from "./plant.ts";
 import { plants } from "./plants/index.ts";
-import { recipes } from "./recipes/recipes.ts";
-import { residency } from "./residency/residency.ts";
-import { outcomeOf, type Scenario } from "./scenario.ts";
+import { outcomeOf } from "./scenario.ts";
 import { scenarios } from "./scenarios.ts";
 import { Tally } from "./tally.ts";
 import { EventTrace } from "./trace.ts";
 
-const seedsOf: readonly (readonly [Scenario, number])[] = [
-  [core, 4],
-  [hierarchy, 1],
-  [settings, 2],
-  [recipes, 1],
-  [residency, 1],
-  [localReads, 2],
-  [backends, 4],
-];
-
-for (const [scenario, count] of seedsOf) {
-  test(`nothing false is said and everything recovers: ${scenario.name}`, async () => {
-    for (let seed = 1; seed <= count; seed += 1) {
-      const { failure } = await outcomeOf(scenario, seed, () => new EventTrace());
-      expect(failure, `${scenario.name}, seed ${seed}`).toBeUndefined();
-    }
-  });
-}
+test("nothing false is said and everything recovers: core", async () => {
+  for (let seed = 1; seed <= 4; seed += 1) {
+    const { failure } = await outcomeOf(core, seed, () => new EventTrace());
+    expect(failure, `core, seed ${seed}`).toBeUndefined();
+  }
+});
 
 test("an old copy of a disk does not apply the tail that a later leader has replaced", async () => {
   const events: string[] = [];
@@ -49,6 +32,11 @@ test("every bug can still be planted: its text is in the sources exactly once", 
       occurrences(plant) !== 1 || plant.find === plant.replace || !scenarios.has(plant.scenario),
   );
   expect(unfit.map(({ name }) => name)).toEqual([]);
+});
+
+test("the table of catching seeds names only bugs that can be planted", () => {
+  const names = new Set(plants.map(({ name }) => name));
+  expect(new Set(catchingSeeds(catchingSeedsFile).keys()).difference(names)).toEqual(new Set());
 });
 
 test("a long run fails when it did not exercise what it should", () => {
@@ -77,6 +65,7 @@ test.each([
   [["--fresh", "1", "--seeds", "1"], "cannot be combined with --seeds"],
   [["--fresh", "1", "--scenario", "scripts"], "runs one of: core"],
   [["--kept", "--events"], "cannot be combined with --events"],
+  [["--seeds", "1", "--plant", "minority-quorum", "--keep-seeds"], "is for a hunt"],
   [["--sedes", "1"], "npm run simulate -- "],
 ])("%j teaches what is expected", (argv, lesson) => {
   const ask = (): unknown => requestOf(argv);

@@ -1,4 +1,4 @@
-/** Runs the Kubernetes page on IPv6. */
+/** Runs the Kubernetes page on IPv4 and on IPv6. */
 import { testPods } from "./pods.ts";
 
-testPods(["IPv6"]);
+testPods(["IPv4", "IPv6"]);

@@ -1,5 +1,5 @@
-/** A misbehaving tenant for each thing that a client can make a node hold or do. */
-import { resourceRows } from "./rows.ts";
+/** One misbehaving tenant proves the wiring, from a door's refusal to the node's metrics. */
+import { wiringRow } from "./rows.ts";
 import { testOffences } from "./trials.ts";
 
-testOffences(resourceRows);
+testOffences([wiringRow]);

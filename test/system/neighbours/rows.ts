@@ -1,4 +1,4 @@
-/** The table of offences and places, divided into one row for each resource and the rest. */
+/** The table of offences and places, divided into the row of the full tier and the rest. */
 import type { Resource } from "@meridian/transport";
 
 import type { Offence } from "./offence.ts";
@@ -16,7 +16,7 @@ const rows: readonly Row[] = Object.entries(offences).flatMap(([name, offence]) 
   return places.map((place) => ({ name, place, offence }));
 });
 
-/** A short row for each resource. Together they use every protocol and both nodes. */
+/** A short row for each resource, so that the table lacks none. */
 const rowOf: Readonly<Record<Resource, Row>> = {
   connections: find("leaks connections to a ZooKeeper door", "leader"),
   sessions: find("adds ZooKeeper identities", "leader"),
@@ -33,11 +33,11 @@ const rowOf: Readonly<Record<Resource, Row>> = {
   time: find("scrapes etcd's pages without pause", "leader"),
 };
 
-/** One row for each resource. */
-export const resourceRows: readonly Row[] = Object.values(rowOf);
+/** The row of the full tier. */
+export const wiringRow: Row = rowOf.watches;
 
-/** All rows that `resourceRows` leaves out. */
-export const otherRows: readonly Row[] = rows.filter((row) => !resourceRows.includes(row));
+/** All rows but `wiringRow`. */
+export const otherRows: readonly Row[] = rows.filter((row) => row !== wiringRow);
 
 function find(name: string, place: Row["place"]): Row {
   const found = rows.find((row) => row.name === name && row.place === place);

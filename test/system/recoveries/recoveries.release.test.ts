@@ -1,4 +1,4 @@
-/** The manual's recoveries on the layouts that `recoveries.test.ts` leaves out. */
+/** The manual's recoveries and layouts that `recoveries.test.ts` leaves out. */
 import { testRecoveries } from "./recoveries.ts";
 
-testRecoveries("other layouts");
+testRecoveries("others");

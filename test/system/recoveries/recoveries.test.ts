@@ -1,4 +1,4 @@
-/** Each of the manual's recoveries, on the cheapest layout that allows it. */
+/** One of the manual's recoveries for each tool, on the cheapest layout. */
 import { testRecoveries } from "./recoveries.ts";
 
-testRecoveries("cheapest layout");
+testRecoveries("main");

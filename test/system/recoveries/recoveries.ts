@@ -39,12 +39,21 @@ const recoveries: readonly (readonly [
   ["every node is restored", [], restoreAll],
 ];
 
-/** Declares a test of each recovery on the cheapest layout that allows it, or on all others. */
-export function testRecoveries(where: "cheapest layout" | "other layouts"): void {
+/** One recovery for each tool. The others vary their order, their cluster or what was lost. */
+const mainRecoveries: ReadonlySet<string> = new Set([
+  "a member of each kind starts empty",
+  "member recover of the global tier",
+  "force-promote, and the others start empty",
+  "every node is restored",
+]);
+
+/** Declares a test of each main recovery on its cheapest layout, or of all other combinations. */
+export function testRecoveries(which: "main" | "others"): void {
   const chosenFor = (title: string) =>
-    recoveries.filter(([, needs]) => {
+    recoveries.filter(([name, needs]) => {
       const place = layoutsWith(needs).findIndex(([own]) => own === title);
-      return where === "cheapest layout" ? place === 0 : place > 0;
+      const isMain = place === 0 && mainRecoveries.has(name);
+      return place >= 0 && isMain === (which === "main");
     });
   const used = layouts.filter(([title]) => chosenFor(title).length > 0);
   describe.each(used)("%s", (title, layout, regions) => {
