@@ -1,6 +1,6 @@
 # The container image for the `meridian` command. `npm run image` builds it as meridian:VERSION.
 
-FROM node:26-bookworm-slim AS build
+FROM node:26-trixie-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund
@@ -13,7 +13,7 @@ RUN npm pack --pack-destination /tmp \
 RUN cp --dereference /usr/lib/*/libatomic.so.1 /opt
 
 # Use the build stage's base, so that Node finds its libraries, but without npm and the headers.
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 # A new named volume inherits the owner of the directory that it is mounted on.
 RUN groupadd --gid 10001 meridian \
   && useradd --uid 10001 --gid 10001 --create-home --shell /usr/sbin/nologin meridian \
