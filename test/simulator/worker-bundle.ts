@@ -9,7 +9,7 @@ const root = resolve(import.meta.dirname, "../..");
 
 /**
  * Bundles the worker with the present sources and an optional change, and returns the file, which
- * the caller deletes. Under tsx, which names every closure at run time, seeds take much longer.
+ * the caller deletes. A worker that strips the types of each source takes about two seconds more.
  */
 export async function bundleWorker(change: SourceChange | undefined): Promise<string> {
   const outfile = `${root}/node_modules/.cache/simulator/${randomUUID()}.mjs`;
