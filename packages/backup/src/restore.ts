@@ -154,8 +154,8 @@ interface Creation {
 }
 
 /**
- * Creates a node whose sequence numbers start at `next + gap`. Members that run an older release
- * cannot skip numbers, so they start at `next`.
+ * Creates a node whose sequence numbers start at `next + gap`. If that exceeds the highest start,
+ * they start at `next`.
  */
 async function createCounting(
   meridian: RestoringClient,
@@ -167,7 +167,10 @@ async function createCounting(
   if (stat.cversion === 0 && next > 0) await skipTo(meridian, creation.path, next);
 }
 
-/** Creates a node that counts from `sequenceStart`, or from 0 where that is not supported. */
+/**
+ * Creates a node that counts from `sequenceStart`. It counts from 0 if the platform refuses that:
+ * for a container, in an eventual zone, and from `sequenceStartLimit` on.
+ */
 function createFrom(
   meridian: RestoringClient,
   { path, bytes, options }: Creation,

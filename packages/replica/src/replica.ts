@@ -35,7 +35,6 @@ import { ReadBarriers } from "./read-barriers.ts";
 import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
-import { isInlineUnder } from "./snapshots/value-balance.ts";
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
 import { WriteQueue } from "./forwarding/write-queue.ts";
@@ -119,7 +118,6 @@ export class Replica {
     this.departed = departedFrom(this.configuration);
     this.isOutdated =
       this.configuration !== options.configuration && isOutdated(this.configuration);
-    storage.values.parks = isInlineUnder(this.configuration);
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
@@ -543,7 +541,6 @@ export class Replica {
     this.configuration = configuration;
     this.departed = departedFrom(configuration);
     this.isOutdated = configuration !== this.#options.configuration && isOutdated(configuration);
-    this.#options.storage.values.parks = isInlineUnder(configuration);
   }
 
   #onSoftState(soft: SoftState): void {

@@ -6,6 +6,7 @@ import {
   type NodeId,
   type SnapshotMark,
 } from "@meridian/consensus";
+import { EarlierPages } from "./earlier/earlier-pages.ts";
 import { acquaintancesFile, acquaintancesMax, encodeBirths } from "./member/acquaintances.ts";
 import { encodeChecked } from "./member/checked-lines.ts";
 import { acquaintancesKey, identityKey, recordKey, snapshotKey, stateKey } from "./keys.ts";
@@ -62,6 +63,7 @@ export class DurableStorage implements Storage {
   readonly values: ValueFiles;
   readonly #snapshots: SnapshotShelf;
   readonly pages: Pages | undefined;
+  readonly earlierPages: EarlierPages;
   readonly #medium: Medium;
   #table: Table;
   readonly #options: StorageOptions;
@@ -101,6 +103,7 @@ export class DurableStorage implements Storage {
     this.#births = new Map(acquaintances.births);
     this.values = values;
     this.pages = medium.pages && new ReferringPages(medium.pages, values);
+    this.earlierPages = new EarlierPages(medium.pageFolder, options.cipher);
     const owner: FileOwner = {
       checkRoom: (bytes) => this.#checkRoom(bytes),
       onFailure: (error) => this.#fail(error),
@@ -548,7 +551,6 @@ export class DurableStorage implements Storage {
   async #makeRoom(bytes: number): Promise<void> {
     // Drop the pages, so that their space is free by the time the caller retries.
     this.pages?.clear();
-    await this.#medium.pages?.dropEarlier();
     this.values.makeRoom();
     // Make room by first deleting the data that a rebuild set aside.
     if (this.#member.recovering) {

@@ -10,6 +10,8 @@ export interface Medium {
   readonly files: Files;
   /** Space for optional pages, which the member can afford to lose; undefined if there is none. */
   readonly pages: PageSpace | undefined;
+  /** The folder of pages, from which `EarlierPages` reads. */
+  readonly pageFolder: Files;
   /**
    * Locks and opens the table.
    * @throws {StorageError} IN_USE; MISSING if there is no table and it may not be created; CORRUPT,

@@ -6,6 +6,7 @@ import type {
   NodeId,
   SnapshotMark,
 } from "@meridian/consensus";
+import type { EarlierPages } from "./earlier/earlier-pages.ts";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
 import type { ValueList, Values } from "./values/values.ts";
@@ -111,6 +112,8 @@ export interface Storage {
    * Space for optional pages, available until the storage is closed; undefined if there is none.
    */
   readonly pages: Pages | undefined;
+  /** The old revisions that an earlier format has beside its snapshot, for a migration. */
+  readonly earlierPages: EarlierPages;
   readonly values: Values;
   /**
    * The first damage that a read or `verify` has found since the last `rewrite`, or undefined if

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { mkdir, open, rm, writeFile } from "node:fs/promises";
+import { mkdir, open, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { MemoryPages } from "../src/memory/pages.ts";
@@ -151,7 +151,6 @@ test("pages of an earlier process are deleted, and closing leaves none", async (
   const directory = join(await temporaryDirectory(), "history");
   await mkdir(directory);
   await writeFile(join(directory, "pages-recent-1"), "of another life");
-  await writeFile(join(directory, "pages-77"), "of another life");
   const { pages } = await pageFiles({ directory });
   expect(pages.read(0)).toBeUndefined();
   add(pages, 0, 3);
@@ -172,33 +171,4 @@ test("a page that is larger than all that may wait is stored", async () => {
   pages.add([Buffer.alloc(20_000_000)], "large");
   add(pages, 4, 6);
   expect([pages.first, pages.read(3)?.text, losses]).toEqual([0, "large", []]);
-});
-
-test("pages for an earlier release continue the last ones, within the same limit", async () => {
-  const { pages, directory, losses } = await pageFiles({ bytesMax: 16_000 });
-  for (let round = 1; round <= 4; round += 1) {
-    await pages.keepEarlier(`${round}-1`, `${round - 1}-1`, function* ({ text, next }) {
-      for (let at = next; at < next + 5; at += 1) yield [[Buffer.alloc(pageBytes)], String(at)];
-      return text + round;
-    });
-    await pages.dropEarlier(`${round}-1`);
-  }
-  const earlier = await pages.earlier("4-1");
-  const read = await Promise.all([4, 5, 19].map(async (at) => (await earlier?.read(at))?.text));
-  expect([earlier?.note, read, losses]).toEqual(["1234", [undefined, "5", "19"], []]);
-  expect(await pages.earlier("3-1")).toBeUndefined();
-  await pages.dropEarlier("5-1");
-  expect(bytesIn(directory)).toBe(0);
-});
-
-test("an earlier release's page that cannot be read does not pass for a deleted one", async () => {
-  const { pages, directory } = await pageFiles({ bytesMax: 16_000 });
-  await pages.keepEarlier("1-1", undefined, function* () {
-    yield [[Buffer.alloc(pageBytes)], "0"];
-    return "";
-  });
-  await rm(join(directory, "pages-1"));
-  expect(await (await pages.earlier("1-1"))?.read(0)).toBeUndefined();
-  await mkdir(join(directory, "pages-1"));
-  await expect((await pages.earlier("1-1"))?.read(0)).rejects.toThrow(/EISDIR/);
 });

@@ -56,14 +56,7 @@ export class Tree extends PlacementView {
   readonly queues: Readonly<Omit<State["nodes"]["queues"], "note">>;
   readonly versions: Pick<
     State["versions"],
-    | "findWrite"
-    | "total"
-    | "limited"
-    | "bytesOf"
-    | "compactionOf"
-    | "fit"
-    | "dropCompacted"
-    | "export"
+    "findWrite" | "total" | "limited" | "bytesOf" | "compactionOf" | "fit" | "dropCompacted"
   >;
   readonly requests: Pick<State["requests"], "get" | "isDue" | "bytes">;
   readonly formerHomes: Pick<State["formerHomes"], "at" | "all">;

@@ -71,9 +71,6 @@ export async function backUpPart(
     },
   });
   if (!manifest.isWhole) say("interrupted during the snapshot: the backup is incomplete");
-  else if (manifest.lacks === undefined && path !== "/") {
-    say("the node runs an older release that does not report omitted zones");
-  }
   return { manifest, lacks: sayLacks(manifest, await lacksOf(store, manifest)) };
 }
 

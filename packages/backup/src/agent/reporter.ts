@@ -1,5 +1,4 @@
 import { type FleetStatus, reportBackup } from "@meridian/admin";
-import { hasCode } from "@meridian/input";
 import type { BackupReport } from "@meridian/tree";
 import type { Part } from "./parts.ts";
 import { isRefusal, reasonOf } from "./refusal.ts";
@@ -68,9 +67,7 @@ export class Reporter {
       };
       await reportBackup(access, cluster, { ...content, periodMs: this.#periodMs });
     } catch (error) {
-      const isOld = hasCode(error, "UNSUPPORTED");
-      const failure = isOld ? "its release is older, or not finalized" : reasonOf(error);
-      outcome = { isOwed: !isOld && !isRefusal(error), failure };
+      outcome = { isOwed: !isRefusal(error), failure: reasonOf(error) };
     }
     const { failure, isOwed } = outcome;
     // An outage has many messages, of which the first will do.

@@ -36,8 +36,25 @@ export function checkReadable(configuration: Configuration): void {
   );
 }
 
-/** Returns the names in a configuration's note. */
-export function notedIn({ notes }: Configuration): readonly string[] {
+/**
+ * Whether the snapshot with this configuration in its mark has today's form. Without the ability,
+ * it has an earlier one; see `migrateSnapshot`. Release 0.6.0 tells them apart in the same way.
+ */
+export function hasValueFiles(configuration: Configuration): boolean {
+  return notedIn(configuration).includes("value-files");
+}
+
+/**
+ * Returns the configuration for the mark of a snapshot in today's form. It differs only at an index
+ * from before the cluster was finalized. A release that cannot read the form then refuses the data.
+ */
+export function withValueFiles(configuration: Configuration): Configuration {
+  if (hasValueFiles(configuration)) return configuration;
+  const noted = JSON.stringify([...notedIn(configuration), "value-files"]);
+  return { ...configuration, notes: { ...configuration.notes, [key]: noted } };
+}
+
+function notedIn({ notes }: Configuration): readonly string[] {
   const text = notes !== undefined && Object.hasOwn(notes, key) ? notes[key] : undefined;
   return text === undefined ? [] : (JSON.parse(text) as readonly string[]);
 }

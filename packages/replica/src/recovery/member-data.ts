@@ -5,6 +5,7 @@ import { type Clock, type Log, sleep } from "@meridian/serving";
 import { DivergedError } from "../comparison/comparison.ts";
 import { checkReadable } from "../membership/abilities-note.ts";
 import { forkOf } from "../membership/fork-note.ts";
+import { migrateSnapshot } from "../snapshots/earlier/migration.ts";
 import { restoreTree } from "../snapshots/restore-tree.ts";
 
 /** The storage of a member, and the tree of its newest snapshot. */
@@ -113,6 +114,7 @@ async function begin(storage: Storage, options: MemberDataOptions): Promise<Memb
     const { configuration } = storage.log.snapshot() ?? {};
     if (configuration !== undefined) checkReadable(configuration);
     await beginIncarnation(storage);
+    await migrateSnapshot(storage, options);
     return { storage, tree: await restoreTree(storage, options.clock, options) };
   } catch (error) {
     await storage.close();

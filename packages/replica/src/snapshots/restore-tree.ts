@@ -1,11 +1,8 @@
-import type { SnapshotMark } from "@meridian/consensus";
 import type { Clock } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { Tree, type TreeLimits, type TreeRestorer } from "@meridian/tree";
-import { InlineRestore } from "./inline-restore.ts";
 import { yieldTurn } from "./pacing.ts";
 import { SnapshotDecoder } from "./snapshot-decoder.ts";
-import { isInlineUnder } from "./value-balance.ts";
 
 /** Number of records restored per event loop turn, which takes a millisecond or two. */
 const restoredPerSlice = 500;
@@ -43,18 +40,20 @@ export async function restoreTree(
     if (mark !== undefined) tree.skip(mark.index);
     return tree;
   }
-  if (values) values.parks = isInlineUnder(mark.configuration);
-  const inline = values?.parks === true ? new InlineRestore(values) : undefined;
-  const restorer = Tree.restorer({ ...options, values: inline ?? values });
+  const restorer = Tree.restorer(options);
   await addRecords(restorer, storage, clock);
-  inline?.finish(restorer);
   const tree = restorer.finish();
-  if (values?.listed.length === 0) await importHistory(restorer, storage, mark);
   void catchUp(tree, clock);
   return tree;
 }
 
-async function addRecords(restorer: TreeRestorer, storage: Storage, clock: Clock): Promise<void> {
+/** Adds the records of the storage's snapshot. `onRead` gets the size of each chunk. */
+export async function addRecords(
+  restorer: TreeRestorer,
+  storage: Storage,
+  clock: Clock,
+  onRead?: (bytes: number) => void,
+): Promise<void> {
   const { listed } = storage.values;
   let left = restoredPerSlice;
   for await (const records of storage.readSnapshot()) {
@@ -63,26 +62,9 @@ async function addRecords(restorer: TreeRestorer, storage: Storage, clock: Clock
       await yieldTurn(clock);
       left = restoredPerSlice;
     }
+    onRead?.(records.bytes.byteLength);
     await storage.values.drain();
   }
-}
-
-/** Takes over the old revisions that a release up to format 5 has kept for its last snapshot. */
-async function importHistory(
-  restorer: TreeRestorer,
-  { pages, values }: Storage,
-  mark: SnapshotMark,
-): Promise<void> {
-  const earlier = await pages?.space.earlier(labelOf(mark));
-  if (earlier === undefined) return;
-  const steps = restorer.importHistory(earlier.note);
-  for (let step = steps.next(); step.done !== true; await values.drain())
-    step = steps.next(await earlier.read(step.value));
-}
-
-/** Returns the label of a snapshot's `PageSpace.earlier`. */
-export function labelOf({ index, term }: Pick<SnapshotMark, "index" | "term">): string {
-  return `${index}-${term}`;
 }
 
 /** Finishes restoring the tree in the background, while the member is already serving. */

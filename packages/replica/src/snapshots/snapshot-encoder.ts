@@ -2,7 +2,6 @@ import { PackedRecords, type ValueList } from "@meridian/storage";
 import type { HeldNode, SnapshotRecord, SnapshotSink, StoredValue } from "@meridian/tree";
 import { plainNodeBytesMax, PlainNodeWriter } from "@meridian/wire";
 import { encodeRecord } from "./snapshot-codec.ts";
-import { nodeIn } from "./value-records.ts";
 
 /** Size of the length prefix of each record; see `PackedRecords`. */
 const lengthBytes = 4;
@@ -11,30 +10,19 @@ const usualBytes = 256 * 1024;
 
 /** Encodes the records of a tree's snapshot. */
 export class SnapshotEncoder implements SnapshotSink {
-  readonly annex: SnapshotEncoder | undefined;
   #bytes: Buffer = Buffer.allocUnsafe(usualBytes);
   #writer = new PlainNodeWriter(this.#bytes);
   #end = 0;
-  readonly #placeOf: (value: StoredValue) => number;
-  readonly #isInline: boolean;
+  readonly #placeOf: ((value: StoredValue) => number) | undefined;
 
-  /**
-   * `list` takes the stored values. With `isInline`, the records are those that releases up to
-   * format 5 read: they have all data, and the old revisions go into `annex`.
-   */
-  constructor(list?: ValueList, isInline: boolean = list === undefined) {
-    this.#placeOf = (value) => 1 + (list?.placeOf(value) ?? 0);
-    this.#isInline = isInline;
-    this.annex = list && isInline ? new SnapshotEncoder(list) : undefined;
+  /** `list` takes the stored values. Without it, the records have all data, and no old revisions. */
+  constructor(list?: ValueList) {
+    this.#placeOf = list && ((value) => 1 + list.placeOf(value));
   }
 
   add(record: SnapshotRecord): void {
-    if (this.#isInline) {
-      if (record.kind === "versions") return this.annex?.add(record);
-      const stored = nodeIn(record)?.stored;
-      if (stored !== undefined) this.#placeOf(stored);
-    }
-    const encoded = encodeRecord(record, this.#isInline ? undefined : this.#placeOf);
+    if (record.kind === "versions" && this.#placeOf === undefined) return;
+    const encoded = encodeRecord(record, this.#placeOf);
     this.#makeRoom(encoded.byteLength);
     this.#bytes.set(encoded, this.#end + lengthBytes);
     this.#close(this.#end + lengthBytes + encoded.byteLength);
@@ -42,8 +30,7 @@ export class SnapshotEncoder implements SnapshotSink {
 
   addPlain(node: HeldNode): boolean {
     const { stored } = node;
-    const place = stored === undefined ? 0 : this.#placeOf(stored);
-    const value = this.#isInline ? 0 : place;
+    const value = stored && this.#placeOf ? this.#placeOf(stored) : 0;
     this.#makeRoom(node.path.length + (value === 0 ? node.dataLength : 0) + plainNodeBytesMax);
     const end = this.#writer.write(node, this.#end + lengthBytes, value);
     if (end !== undefined) this.#close(end);

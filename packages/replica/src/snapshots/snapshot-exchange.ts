@@ -11,7 +11,6 @@ import type { LeaderContact } from "../leader-contact/leader-contact.ts";
 import { isWitness } from "../membership/member-note.ts";
 import { SnapshotOffer } from "./snapshot-offer.ts";
 import { noRecords } from "./snapshot-taker.ts";
-import { isInlineUnder } from "./value-balance.ts";
 import { receiveValues } from "./value-transfer.ts";
 
 /** The dependencies of `SnapshotExchange`. */
@@ -125,10 +124,9 @@ export class SnapshotExchange {
   }
 
   #offer(to: NodeId, newest: SnapshotMark): SnapshotOffer {
-    const { storage, clock, raft } = this.#options;
-    const { configuration } = raft.status();
+    const { storage, clock } = this.#options;
     if (this.#offers.get(to)?.isResumable === false) this.#withdraw(to);
-    const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest, configuration);
+    const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest);
     this.#offers.set(to, offer);
     return offer;
   }
@@ -215,7 +213,7 @@ export class SnapshotExchange {
   async #stage(mark: SnapshotMark, records: SnapshotRecords): Promise<void> {
     const { storage, onFailure } = this.#options;
     try {
-      const list = storage.values.list({ parks: isInlineUnder(mark.configuration) });
+      const list = storage.values.list();
       await storage.stageSnapshot(mark, receiveValues(records, list), list);
     } catch (error) {
       if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);

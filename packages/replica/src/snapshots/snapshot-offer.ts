@@ -1,11 +1,9 @@
-import type { Configuration, SnapshotMark } from "@meridian/consensus";
+import type { SnapshotMark } from "@meridian/consensus";
 import type { Clock } from "@meridian/serving";
-import type { OpenSnapshot, Storage } from "@meridian/storage";
+import type { OpenSnapshot, Storage, ValueRun } from "@meridian/storage";
 import { resumableMs } from "@meridian/transport";
-import { notedIn } from "../membership/abilities-note.ts";
 import { restAfter } from "./pacing.ts";
-import { isInlineUnder } from "./value-balance.ts";
-import { sendInOrder, sendRuns } from "./value-transfer.ts";
+import { sendRuns } from "./value-transfer.ts";
 
 /** A leader counts as busy for this long after a write. */
 const busyMs = 250;
@@ -19,22 +17,20 @@ export class SnapshotOffer {
   readonly #storage: Storage;
   readonly #clock: Clock;
   readonly #file: OpenSnapshot;
-  readonly #sendValues: () => AsyncIterable<readonly Uint8Array[]>;
+  readonly #runs: AsyncIterable<ValueRun>;
   readonly #release: () => void;
   /** Whether an attempt has read all of it, or has failed to. */
   #isSpent = false;
   #cancelEnd: (() => void) | undefined;
 
-  /** Offers the storage's current snapshot, which has this mark, to a member of `group`. */
-  constructor(storage: Storage, clock: Clock, mark: SnapshotMark, group: Configuration) {
+  /** Offers the storage's current snapshot, which has this mark. */
+  constructor(storage: Storage, clock: Clock, mark: SnapshotMark) {
     this.mark = mark;
     this.#storage = storage;
     this.#clock = clock;
     this.#file = storage.openSnapshot();
-    const values = isInlineUnder(mark.configuration) ? [] : storage.values.listed;
-    const runs = notedIn(group).includes("value-runs") ? storage.values.runsOf(values) : undefined;
-    this.#sendValues = () => (runs ? sendRuns(runs) : sendInOrder(values));
-    this.#release = storage.values.hold(values);
+    this.#runs = storage.values.runsOf(storage.values.listed);
+    this.#release = storage.values.hold(storage.values.listed);
   }
 
   /** Whether a rest is left to send, and the log still has the entries that follow it. */
@@ -76,7 +72,7 @@ export class SnapshotOffer {
   async *#batches(): AsyncGenerator<readonly Uint8Array[]> {
     try {
       for await (const records of this.#file.read()) yield [...records];
-      yield* this.#sendValues();
+      yield* sendRuns(this.#runs);
       this.#isSpent = true;
     } catch (error) {
       this.#isSpent = true;

@@ -10,8 +10,8 @@ import { type Tree, ViewLostError } from "@meridian/tree";
 import type { Clock, Log } from "@meridian/serving";
 import { invariant } from "@meridian/transport";
 import type { Level } from "../health/capacity.ts";
+import { withValueFiles } from "../membership/abilities-note.ts";
 import { restAfter } from "./pacing.ts";
-import { labelOf } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
 import { ValueBalance } from "./value-balance.ts";
@@ -230,11 +230,9 @@ export class SnapshotTaker {
 
   /** Takes a snapshot that frees many values, or that spares a restart from storing them again. */
   #tendValues(applied: AppliedLog): void {
-    const balance = this.#balance;
-    const { appliedIndex, footprint } = this.#tree();
-    balance.configure(applied.configurationAt(appliedIndex));
+    const { footprint } = this.#tree();
     if (this.#busy || this.#stopped || this.#grown() <= 0) return;
-    const { referringBytes, deadBytes, doubledBytes } = balance;
+    const { referringBytes, deadBytes, doubledBytes } = this.#balance;
     const enoughBytes = entryBytesPerDataByte * (referringBytes ?? footprint.snapshotBytes);
     const gainedBytes = Math.max(deadBytes, doubledBytes, referringBytes ? this.#entryBytes : 0);
     if (gainedBytes >= Math.max(largeBytesMax, enoughBytes)) this.#begin(applied);
@@ -461,11 +459,9 @@ export class SnapshotTaker {
   ): Promise<void> {
     const { storage, clock } = this.#options;
     const snapshot = this.#tree().snapshot();
-    this.#balance.configure(configuration);
-    const { isInline } = this.#balance;
     const settle = this.#balance.begin();
     const erases = (storage.log.snapshot()?.index ?? 0) < this.#tree().residueIndex;
-    const values = storage.values.list({ erases, parks: isInline });
+    const values = storage.values.list({ erases });
     const entryBytes = this.#entryBytes;
     const changes = this.#changes;
     const { snapshotBytes } = this.#tree().footprint;
@@ -475,10 +471,9 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
-      if (isInline && storage.pages?.space.keepEarlier)
-        await this.#keepWayBack(labelOf({ index, term }), erases);
-      const encoded = records(snapshot, values, isInline, clock, () => this.#stopIndex > 0);
-      await store({ mark: { index, term, configuration }, records: encoded, values });
+      const mark = { index, term, configuration: withValueFiles(configuration) };
+      const records = recordsOf(snapshot, values, clock, () => this.#stopIndex > 0);
+      await store({ mark, records, values });
     } finally {
       snapshot.release();
     }
@@ -487,15 +482,6 @@ export class SnapshotTaker {
     this.#changes = Math.max(0, this.#changes - changes);
     this.#largeBytesBefore = largeBytes;
     this.#savedBytes = snapshotBytes;
-  }
-
-  /** Stores the old revisions as the earlier release reads them. */
-  async #keepWayBack(label: string, erases: boolean): Promise<void> {
-    const { pages, log } = this.#options.storage;
-    const source = this.#tree().versions.export();
-    // The former pages may have data or a key that must leave the disk.
-    const former = erases || this.#rewrite ? undefined : log.snapshot();
-    if (source) await pages?.space.keepEarlier?.(label, former && labelOf(former), source);
   }
 
   /**
@@ -571,14 +557,14 @@ function isViewLost(error: unknown): boolean {
   return error instanceof ViewLostError || isViewLost(error.cause);
 }
 
-async function* records(
+/** Encodes a snapshot in slices, with a pause after each unless `isHurried`. */
+export async function* recordsOf(
   snapshot: ReturnType<Tree["snapshot"]>,
   list: ValueList,
-  isInline: boolean,
   clock: Clock,
   isHurried: () => boolean,
 ): AsyncGenerator<PackedRecords> {
-  const encoder = new SnapshotEncoder(list, isInline);
+  const encoder = new SnapshotEncoder(list);
   for (;;) {
     const startedMs = clock.nowMs();
     if (!snapshot.pour(encoder)) break;
@@ -586,9 +572,6 @@ async function* records(
     yield encoder.take();
     await restAfter(clock, isHurried() ? 0 : tookMs);
   }
-  // Earlier releases ignore the list, so its last value can have what they cannot read.
-  const annex = encoder.annex?.take().bytes;
-  if (annex && annex.length + list.size > 0) list.put(annex, { low: 0, high: 0 });
 }
 
 /** Yields nothing, since a witness's snapshot has no records. */

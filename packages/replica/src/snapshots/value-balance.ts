@@ -1,20 +1,10 @@
-import type { Configuration } from "@meridian/consensus";
 import type { Storage } from "@meridian/storage";
 import type { Tree } from "@meridian/tree";
-import { notedIn } from "../membership/abilities-note.ts";
-
-/** Whether a snapshot must have all data, because the cluster may go back to an old release. */
-export function isInlineUnder(configuration: Configuration): boolean {
-  return !notedIn(configuration).includes("value-files");
-}
 
 /** Says what the next snapshot would write, and what it would free in the files of values. */
 export class ValueBalance {
-  /** See `isInlineUnder`. */
-  isInline = true;
   readonly #storage: Storage;
   readonly #tree: () => Tree;
-  #configuration: Configuration | undefined;
   /** `#surplus` at the time of the last snapshot. */
   #settledBytes: number;
 
@@ -24,16 +14,8 @@ export class ValueBalance {
     this.#settledBytes = this.#surplus();
   }
 
-  /** Takes the configuration at the applied index. */
-  configure(configuration: Configuration | undefined): void {
-    if (configuration === undefined || configuration === this.#configuration) return;
-    this.#configuration = configuration;
-    this.isInline = isInlineUnder(configuration);
-  }
-
-  /** The size of a snapshot that refers to stored data; undefined if it would have all data. */
+  /** The size of a snapshot that refers to stored data; undefined if the tree has none. */
   get referringBytes(): number | undefined {
-    if (this.isInline) return undefined;
     const { footprint, versions } = this.#tree();
     const { snapshotBytes, storedBytes } = footprint;
     // A reference takes about a quarter of its heap.
@@ -45,12 +27,10 @@ export class ValueBalance {
     return this.#surplus() - this.#settledBytes;
   }
 
-  /** The data that the last snapshot has a second copy of, as after an upgrade or a restore. */
+  /** The data that the last snapshot has a second copy of, as after a restore. */
   get doubledBytes(): number {
     const { log, values } = this.#storage;
-    const last = log.snapshot()?.configuration;
-    if (this.isInline || last === undefined) return 0;
-    const isDoubled = values.listed.length === 0 || isInlineUnder(last);
+    const isDoubled = log.snapshot() !== undefined && values.listed.length === 0;
     return isDoubled ? this.#tree().footprint.storedBytes : 0;
   }
 

@@ -1,4 +1,4 @@
-import type { SnapshotRecords, StoredValue, ValueList, ValueRun } from "@meridian/storage";
+import type { SnapshotRecords, ValueList, ValueRun } from "@meridian/storage";
 import { SnapshotRecord } from "@meridian/wire";
 
 /** The first bytes of the records with `SnapshotRecord.listed` and `SnapshotRecord.run`. */
@@ -21,27 +21,6 @@ export async function* sendRuns(runs: AsyncIterable<ValueRun>): Batches {
       batch.push(data.subarray(at, at + batchBytes));
     yield batch;
   }
-}
-
-/** Yields values as releases up to format 6 take them: one by one, in the order of their list. */
-export async function* sendInOrder(values: readonly StoredValue[]): Batches {
-  const batch: Uint8Array[] = [];
-  let bytes = 0;
-  for (const value of values) {
-    await value.prefetch();
-    const whole = value.read();
-    const low = value.low >>> 0;
-    const high = value.high >>> 0;
-    for (let at = 0; at < whole.byteLength; at += batchBytes) {
-      const data = whole.subarray(at, at + batchBytes);
-      const more = at + batchBytes < whole.length;
-      batch.push(SnapshotRecord.encode({ listed: { data, low, high, more } }));
-      if ((bytes += data.byteLength) < batchBytes) continue;
-      yield batch.splice(0);
-      bytes = 0;
-    }
-  }
-  if (batch.length > 0) yield batch;
 }
 
 /** Puts the values among a snapshot's records into a list, and yields all other records. */
@@ -75,16 +54,11 @@ class ValueArrival {
       this.#run = undefined;
       return true;
     }
-    if (record[0] !== tags.listed && record[0] !== tags.run) return false;
-    const { listed, run: begun } = SnapshotRecord.decode(record);
-    if (listed !== undefined) {
-      this.#parts.push(listed.data);
-      if (!listed.more)
-        this.#list.put(this.#joined(), { low: listed.low | 0, high: listed.high | 0 });
-    } else {
-      const heads = headsOf(begun?.heads ?? []);
-      this.#run = { heads, missingBytes: heads.reduce((sum, it) => sum + it.byteLength, 0) };
-    }
+    // The snapshot would be stored, and found unreadable only after it has replaced the log.
+    if (record[0] === tags.listed) throw new Error("the leader's upgrade is not finalized");
+    if (record[0] !== tags.run) return false;
+    const heads = headsOf(SnapshotRecord.decode(record).run?.heads ?? []);
+    this.#run = { heads, missingBytes: heads.reduce((sum, it) => sum + it.byteLength, 0) };
     return true;
   }
 

@@ -86,6 +86,7 @@ async function onDirectory<T>(
 /** A LevelDB database in `log/`, and the files beside it. */
 class LevelMedium implements Medium {
   readonly files: DirectoryFiles;
+  readonly pageFolder: DirectoryFiles;
   readonly #directory: string;
   readonly #owner: OwnerNote;
   readonly #folders: TableFolders;
@@ -97,6 +98,7 @@ class LevelMedium implements Medium {
 
   constructor(directory: string, options: LevelStorageOptions) {
     this.files = new DirectoryFiles(directory);
+    this.pageFolder = new DirectoryFiles(join(directory, pagesFolder));
     this.#directory = directory;
     this.#owner = new OwnerNote(directory);
     this.#folders = new TableFolders(directory);

@@ -179,8 +179,10 @@ export class MemoryDisk {
         if (fault !== undefined) throw fault;
       },
     };
+    const files = new MemoryFiles(this.#files, use);
     return {
-      files: new MemoryFiles(this.#files, use),
+      files,
+      pageFolder: files,
       pages: new MemoryPages(pageBytesMax, (access) => {
         return (this.full && access === "write") || this.readFault?.("pages") !== undefined;
       }),

@@ -48,14 +48,6 @@ export class MemoryPages implements PageSpace {
     this.dropBefore(number + 1);
   }
 
-  earlier(): Promise<undefined> {
-    return Promise.resolve(undefined);
-  }
-
-  async dropEarlier(): Promise<void> {
-    // No earlier release has written to this memory.
-  }
-
   dropBefore(number: number): void {
     const dropped = this.#pages.splice(0, Math.max(0, number - this.#first));
     for (const { length } of dropped) this.#bytes -= length;

@@ -1,12 +1,10 @@
 import { readSync } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { isEarlierPageFile } from "../earlier/earlier-pages.ts";
 import { FreeSpace } from "../space/free-space.ts";
 import type { Cipher } from "../sealing/cipher.ts";
-import { EarlierFiles, filesMax } from "./earlier-pages.ts";
 import {
-  type EarlierPages,
-  type EarlierSource,
   openPage,
   pageLength,
   type PageSpace,
@@ -30,7 +28,8 @@ const bufferBytes = 64 * 1024;
 const unsyncedBytesMax = 1024 * 1024;
 /** Maximum number of buffers kept for reuse. */
 const spareMax = 8;
-/** Earlier releases delete such files, and name their own without the second word. */
+/** Number of files that share the space. The oldest pages are deleted one file at a time. */
+const filesMax = 16;
 const filePrefix = "pages-recent-";
 
 /** Location and limits of the pages. */
@@ -86,17 +85,15 @@ export class PageFiles implements PageSpace {
   #filesMade = 0;
   #work: Promise<void> | undefined;
   #isTidy = true;
-  readonly #earlier: EarlierFiles;
   #isClosed = false;
   #isLossTold = false;
 
   constructor(options: PageFilesOptions) {
     this.#options = options;
-    this.#earlier = new EarlierFiles(options);
     this.#free = new FreeSpace(dirname(options.directory));
   }
 
-  /** Deletes what an earlier process has left in the folder, except for `earlier` pages. */
+  /** Deletes what an earlier process has left in the folder, except for `EarlierPages`. */
   begin(): void {
     void this.#free.begin();
     this.#isTidy = false;
@@ -162,31 +159,6 @@ export class PageFiles implements PageSpace {
     this.#tellLoss(error);
   }
 
-  earlier(label: string): Promise<EarlierPages | undefined> {
-    return this.#earlier.read(label);
-  }
-
-  async keepEarlier(
-    label: string,
-    former: string | undefined,
-    source: EarlierSource,
-  ): Promise<void> {
-    while (!this.#isTidy) await this.#work;
-    const check = (bytes: number): void => {
-      if (this.#isClosed || !this.#hasRoom(bytes)) throw new Error("not enough disk space");
-    };
-    if (this.#isClosed) return;
-    await this.#earlier.keep(label, former, source, check).catch((error: unknown) => {
-      this.#tellLoss(error);
-      // A rewrite has the label of the snapshot that it replaces, whose pages must not stay.
-      return this.dropEarlier(former);
-    });
-  }
-
-  dropEarlier(keptLabel?: string): Promise<void> {
-    return this.#earlier.drop(keptLabel).catch((error: unknown) => this.#tellLoss(error));
-  }
-
   /** Deletes this process's files. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -195,21 +167,15 @@ export class PageFiles implements PageSpace {
       this.dropBefore(this.#next);
       while (this.#work !== undefined) await this.#work;
     } while (this.#files.length > 0);
-    await this.#earlier.idle();
     // This fails while the folder has the pages of an earlier release.
     await rmdir(this.#options.directory).catch(() => undefined);
   }
 
-  /** Deletes what other processes have left. Pages without a note are of no use to anyone. */
   async #tidy(): Promise<void> {
     const { directory } = this.#options;
     const names = await readdir(directory).catch(() => []);
-    const keepsEarlier = names.some((name) => name.startsWith("note-"));
-    for (const name of names) {
-      const path = join(directory, name);
-      const isKept = keepsEarlier && !name.startsWith(filePrefix);
-      if (!isKept) await rm(path, { force: true }).catch(() => undefined);
-    }
+    for (const name of names.filter((it) => !isEarlierPageFile(it)))
+      await rm(join(directory, name), { force: true }).catch(() => undefined);
     this.#isTidy = true;
   }
 

@@ -27,7 +27,7 @@ export interface Pages {
   /** Number that the next page gets. */
   readonly end: number;
   /** Where the pages are. */
-  readonly space: Pick<PageSpace, "isBehind" | "earlier" | "keepEarlier">;
+  readonly space: Pick<PageSpace, "isBehind">;
   /**
    * Adds a page and returns its number. The parts of `bytes` are concatenated. `copies` are in
    * ascending order, and need not be written again.
@@ -49,29 +49,6 @@ export interface PageSpace extends Pick<Pages, "first" | "end" | "read"> {
   dropBefore(number: number): void;
   /** Drops a page that cannot be read, and all earlier pages, which are useless without it. */
   lose(number: number, error: unknown): void;
-  /** The pages that a release up to format 5 has kept for the snapshot `INDEX-TERM`, if any. */
-  earlier(label: string): Promise<EarlierPages | undefined>;
-  /**
-   * Writes such pages for the snapshot `label`, after those of the snapshot `former`. Never
-   * rejects: a failure is reported like a lost page.
-   */
-  keepEarlier?(label: string, former: string | undefined, source: EarlierSource): Promise<void>;
-  /** Deletes such pages, except for those of one snapshot. */
-  dropEarlier(keptLabel?: string): Promise<void>;
-}
-
-/** Takes a note and the numbers `[first, next)` of its pages. Yields more, and returns a note. */
-export type EarlierSource = (former: {
-  readonly text: string;
-  readonly first: number;
-  readonly next: number;
-}) => Generator<Parameters<PageSpace["add"]>, string>;
-
-/** See `PageSpace.earlier`. */
-export interface EarlierPages {
-  readonly note: string;
-  /** Returns a page, or undefined if it is lost. Reading is fast in ascending order. */
-  read(number: number): Promise<ReadPage | undefined>;
 }
 
 /** Size of a page header; a multiple of 8. */

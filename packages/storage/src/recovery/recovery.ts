@@ -1,3 +1,4 @@
+import { isParked } from "../earlier/parked-values.ts";
 import { recoverAcquaintances, type RecoveredAcquaintances } from "../member/acquaintances.ts";
 import { decodeChecked } from "../member/checked-lines.ts";
 import {
@@ -20,7 +21,6 @@ import { StorageError } from "../storage-error.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
 import type { Mark } from "../log/watermark.ts";
-import { isParked } from "../values/filed-value.ts";
 import { ValueFiles } from "../values/value-files.ts";
 
 /** Consistent data recovered from the disk. */

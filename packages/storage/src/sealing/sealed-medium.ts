@@ -11,6 +11,7 @@ export function sealedMedium(medium: Medium, cipher: Cipher | undefined): Medium
   return {
     files: medium.files,
     pages: medium.pages,
+    pageFolder: medium.pageFolder,
     async openTable(mayCreate) {
       const table = await medium.openTable(mayCreate);
       if (cipher !== undefined) return new SealedTable(table, cipher);

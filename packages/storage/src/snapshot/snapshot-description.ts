@@ -2,7 +2,6 @@ import { crc32 } from "node:zlib";
 import type { ConfigurationCodec, SnapshotMark } from "@meridian/consensus";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import { StorageError } from "../storage-error.ts";
-import { isParked } from "../values/filed-value.ts";
 
 /** The current snapshot: its mark and its file. A witness has no file. */
 export interface SnapshotDescription {
@@ -29,7 +28,7 @@ export function encodeDescription(
     term: mark.term,
     configuration,
     file,
-    ...(values !== undefined && isParked(values) ? { parkedValues: values } : { values }),
+    values,
   };
   const value = Buffer.from(JSON.stringify(stored));
   return { value, checksum: crc32(value) };
@@ -58,6 +57,6 @@ interface StoredDescription extends Omit<SnapshotDescription, "mark"> {
   readonly index: number;
   readonly term: number;
   readonly configuration: string;
-  /** A parked table. Release 0.5.0 deletes its files, and so must not look for them. */
+  /** Where release 0.6.0 has a parked table; see `isParked`. */
   readonly parkedValues?: SnapshotFile | undefined;
 }

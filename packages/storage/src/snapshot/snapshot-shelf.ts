@@ -109,9 +109,6 @@ export class SnapshotShelf {
     return () => {
       this.#remove(before);
       this.#values.adopt(census, isOwn);
-      const { pages } = this.#medium;
-      const { index, term } = snapshot.mark;
-      if (pages) this.#owner.inBackground(pages.dropEarlier(`${index}-${term}`));
       for (const staged of this.#staged)
         if (staged !== snapshot && staged.mark.index <= this.index) this.discard(staged);
       this.#staged = this.#staged.filter(({ mark }) => mark.index > this.index);

@@ -1,19 +1,8 @@
+import { parkedFilePrefix } from "../earlier/parked-values.ts";
 import type { StoredValue } from "./values.ts";
 
-/** File name prefix for values and their tables. Earlier releases leave such files alone. */
+/** File name prefix for values and their tables. */
 export const valueFilePrefix = "values-";
-
-/**
- * The prefix while a member may still go back to release 0.4.0. That would keep `values-*` files
- * for good, with values that are deleted or restricted later. It deletes unknown `snapshot-*`
- * files.
- */
-export const parkedFilePrefix = "snapshot-parked-values-";
-
-/** Whether an earlier release deletes a file of values when it starts. */
-export function isParked({ name }: { readonly name: string }): boolean {
-  return name.startsWith(parkedFilePrefix);
-}
 
 /** The number in the name of a file of values or of a table; undefined for other files. */
 export function valueFileNumber(name: string): number | undefined {

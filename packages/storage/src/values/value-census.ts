@@ -1,5 +1,6 @@
+import { isParked } from "../earlier/parked-values.ts";
 import { isDamage, reasonOf, StorageError } from "../storage-error.ts";
-import { type FiledValue, isParked, type ValueFile } from "./filed-value.ts";
+import type { FiledValue, ValueFile } from "./filed-value.ts";
 import { storedBytesOf } from "./value-reader.ts";
 import { batchBytes, fileBytesMax, type ValueWriter } from "./value-writer.ts";
 import type { ListOptions, StoredValue, ValueList, ValueRun } from "./values.ts";
@@ -96,7 +97,7 @@ export class ValueCensus implements ValueList {
 
   /**
    * Copies the listed values out of the files that are barred. Within `roomBytes`, it also empties
-   * those that are mostly dead, and those that are not parked as the snapshot asks.
+   * those that are mostly dead or parked.
    * @throws {StorageError} a retryable error if the disk is full, or a barred file is damaged.
    */
   async reclaim(key: string, roomBytes: number): Promise<void> {
@@ -132,8 +133,7 @@ export class ValueCensus implements ValueList {
     let leftBytes = roomBytes;
     for (const file of files.sort((a, b) => this.#usedOf(a) - this.#usedOf(b))) {
       const isSparse = 2 * this.#usedOf(file) < file.bytes || (merges && file.bytes < small.bytes);
-      const isMisnamed = isParked(file) !== (this.options.parks === true);
-      if ((isSparse || isMisnamed) && (leftBytes -= this.#usedOf(file)) >= 0) chosen.add(file);
+      if ((isSparse || isParked(file)) && (leftBytes -= this.#usedOf(file)) >= 0) chosen.add(file);
     }
     return chosen;
   }

@@ -1,3 +1,4 @@
+import { isParked } from "../earlier/parked-values.ts";
 import type { Medium } from "../medium.ts";
 import type { Cipher } from "../sealing/cipher.ts";
 import {
@@ -9,8 +10,6 @@ import {
 import { isDamage, StorageError } from "../storage-error.ts";
 import {
   type FiledValue,
-  isParked,
-  parkedFilePrefix,
   type ValueFile,
   valueFileNumber,
   valueFilePrefix,
@@ -42,7 +41,6 @@ const waitingBytesMax = 32 * 1024 * 1024;
 export class ValueFiles implements Values {
   listed: readonly FiledValue[] = [];
   putBytes = 0;
-  parks = false;
   /** Set by the storage before any value is put. */
   owner!: FileOwner;
   /** Called for each deleted file. A held one goes too if it is barred, or the disk is full. */
@@ -73,7 +71,7 @@ export class ValueFiles implements Values {
     this.#ground = {
       files: medium.files,
       cipher,
-      newFile: () => this.#newFile(this.parks),
+      newFile: () => this.#newFile(),
       checkRoom: async (bytes) => {
         await this.owner.checkRoom(bytes);
         if (this.#isClosed) throw new StorageError("IO", "the storage is closed");
@@ -140,9 +138,7 @@ export class ValueFiles implements Values {
 
   list(options: ListOptions = {}): ValueCensus {
     for (const file of this.#writer.cut()) this.#files.add(file);
-    const newFile = (): ValueFile => this.#newFile(options.parks === true);
-    const writer = new ValueWriter({ ...this.#ground, newFile });
-    return new ValueCensus(options, writer, [...this.#files]);
+    return new ValueCensus(options, new ValueWriter(this.#ground), [...this.#files]);
   }
 
   runsOf(values: readonly StoredValue[]): ValueRuns {
@@ -181,7 +177,7 @@ export class ValueFiles implements Values {
     census.made = writer.cut();
     await writer.flush(true);
     const { files, cipher } = this.#ground;
-    const name = `${this.#nextName(census.options.parks === true)}-table`;
+    const name = `${this.#nextName()}-table`;
     return await writeSnapshotFile(files, name, encodeTable(tableOf(census)), cipher);
   }
 
@@ -248,14 +244,14 @@ export class ValueFiles implements Values {
     }
   }
 
-  #newFile(parks: boolean): ValueFile {
-    const name = this.#nextName(parks);
+  #newFile(): ValueFile {
+    const name = this.#nextName();
     return { name, key: this.#key, bytes: 0, reader: this.#reader, isDeleted: false };
   }
 
-  #nextName(parks: boolean): string {
+  #nextName(): string {
     this.#lastNumber += 1;
-    return `${parks ? parkedFilePrefix : valueFilePrefix}${this.#lastNumber}`;
+    return `${valueFilePrefix}${this.#lastNumber}`;
   }
 
   async #write(): Promise<void> {

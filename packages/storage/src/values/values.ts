@@ -55,8 +55,6 @@ export interface ValueList extends ValueSink {
 export interface ListOptions {
   /** Whether no byte of an unlisted value may remain on the disk. */
   readonly erases?: boolean;
-  /** Whether the snapshot's records have all data, so that its values may be parked. */
-  readonly parks?: boolean;
 }
 
 /**
@@ -68,8 +66,6 @@ export interface Values extends ValueSink {
   readonly listed: readonly StoredValue[];
   /** Size of all values that were put since the storage was opened. */
   readonly putBytes: number;
-  /** Whether new values go to files that release 0.4.0 deletes when it starts. */
-  parks: boolean;
   /** Whether so much waits for the disk that the caller should pause. */
   readonly isBehind: boolean;
   /** The damage to a value that may still be needed. No rewrite can repair it. */

@@ -33,9 +33,7 @@ export class Keeper {
     return value;
   }
 
-  async save(
-    options: { erases?: boolean; rewrites?: boolean; parks?: boolean } = {},
-  ): Promise<void> {
+  async save(options: { erases?: boolean; rewrites?: boolean } = {}): Promise<void> {
     const [{ storage }, index] = [this, this.storage.log.lastIndex() + 1];
     await storage.write(append(index, index + 1));
     const [values, names] = [storage.values.list(options), records([...this.state.keys()])];

@@ -1,6 +1,5 @@
 /** The files of large values, through crashes, damage and full disks. */
 import { setImmediate as settled } from "node:timers/promises";
-import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { Cipher, MemoryDisk, StorageError } from "../../src/index.ts";
 import { mark, records, seeded } from "../samples.ts";
@@ -22,41 +21,6 @@ async function live(keeper: Keeper, states: string[][] = [[]]): Promise<void> {
     states.shift();
   }
 }
-
-test.each(["kept", "deleted", "partly deleted"])(
-  "a storage opens if parked values are %s",
-  async (fate) => {
-    const disk = new MemoryDisk();
-    const first = await Keeper.open(disk);
-    first.storage.values.parks = true;
-    first.put("a");
-    await first.save({ parks: true });
-    await first.storage.close();
-    const parked = disk.files().filter((it) => it.includes("values-"));
-    expect(parked.toSorted()).toEqual([1, "2-table"].map((it) => `snapshot-parked-values-${it}`));
-    const gone = { kept: 0, deleted: 2 }[fate] ?? 1;
-    for (const name of parked.toSorted().slice(0, gone)) disk.lose(name);
-    for (let start = 0; start < 2; start += 1) {
-      const { storage } = await Keeper.open(disk);
-      expect(storage.values.listed.map((it) => it.read())).toEqual(gone ? [] : [dataOf("a")]);
-      expect(holders(disk, "a")).toBe(gone ? 0 : 1);
-      await storage.close();
-    }
-  },
-);
-
-test("a snapshot moves its values into parked files, or out of them", async () => {
-  const disk = new MemoryDisk();
-  const keeper = await Keeper.open(disk);
-  keeper.put("a");
-  for (const parks of [false, true, false]) {
-    await keeper.save({ parks });
-    await setImmediate();
-    const names = disk.files().filter((it) => it.includes("values-"));
-    expect(names.map((it) => it.includes("parked"))).toEqual([parks, parks]);
-    expect(keeper.storage.values.listed.map((it) => it.read())).toEqual([dataOf("a")]);
-  }
-});
 
 describe.each([
   ["plain", {}],

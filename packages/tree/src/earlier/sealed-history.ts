@@ -1,16 +1,25 @@
 import type { ArchivedPage } from "../history/page-archive.ts";
 import { TransactionPage } from "../history/transaction-page.ts";
 import type { State } from "../state.ts";
-import { placeOf, type SealedNote } from "./history-export.ts";
+
+/** The note that releases up to format 5 kept beside a snapshot, with their history's pages. */
+interface SealedNote {
+  /** The cluster, incarnation and index of the snapshot. */
+  readonly place: string;
+  readonly history: {
+    readonly floor: number;
+    readonly pages: readonly (readonly [number: number, count: number, from: number, to: number])[];
+  };
+}
 
 /** Yields the number of each page that it needs, and takes the page, or undefined if it is lost. */
 export type SealedHistoryImport = Generator<number, void, ArchivedPage | undefined>;
 
 /** Gives the stores of a tree that was just restored the old revisions in such pages. */
 export function* importSealedHistory(state: State, note: string): SealedHistoryImport {
-  const { versions } = state;
+  const { versions, cluster, incarnation, appliedIndex } = state;
   const { place, history } = JSON.parse(note) as SealedNote;
-  if (place !== placeOf(state)) return;
+  if (place !== `${cluster} ${incarnation} ${appliedIndex}`) return;
   const begin = (floor: number): void => {
     versions.clear();
     versions.begin(floor);

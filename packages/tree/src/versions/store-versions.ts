@@ -1,14 +1,10 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, joinPath, nameOf, overlap } from "@meridian/zones";
 import type { Change, Transaction } from "../change.ts";
-import {
-  exportSealedHistory,
-  type SealedHistoryExport,
-  type SealedPlace,
-} from "../earlier/history-export.ts";
 import type { History } from "../history/history.ts";
 import { PageCache } from "../history/page-cache.ts";
 import type { HistoryPart } from "../history/transaction-page.ts";
+import type { NodeStore } from "../nodes/node-store.ts";
 import { withStored } from "../nodes/stored-value.ts";
 import { RootMap } from "../stores/root-map.ts";
 import { compactionMark, storeMark, switchMark } from "../values/versioned-roots.ts";
@@ -33,7 +29,9 @@ export interface VersionsRecord extends Readonly<Pick<StoreHistory, "floor" | "c
 }
 
 /** The parts of a tree's state that `StoreVersions` reads. */
-interface State extends SealedPlace {
+interface State {
+  readonly nodes: NodeStore;
+  readonly appliedIndex: number;
   readonly history: History;
   readonly limits: VersionLimits;
 }
@@ -99,12 +97,6 @@ export class StoreVersions {
         if (store.bytes > bytes) this.#trim(1);
       }
     }
-  }
-
-  /** See `exportSealedHistory`. Call this at the moment that a snapshot shows. */
-  export(): SealedHistoryExport | undefined {
-    const stores = [...this.#stores.entries()];
-    return stores.length === 0 ? undefined : exportSealedHistory(this.#state, stores);
   }
 
   /** The size of a store's old revisions. A full page counts whole, until it is dropped. */

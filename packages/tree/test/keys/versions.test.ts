@@ -1,9 +1,7 @@
 import { expect, test } from "vitest";
 import { compactionMark, storeMark, Tree, valueChangesOf } from "../../src/index.ts";
-import { TransactionPage } from "../../src/history/transaction-page.ts";
 import { bytes, text } from "../support/bytes.ts";
 import { Cluster, recordsOf } from "../support/cluster.ts";
-import { MemoryArchive } from "../support/memory-archive.ts";
 import { MemoryValues } from "../support/memory-values.ts";
 
 const root = "/global/kv";
@@ -166,53 +164,6 @@ test("at its bound a store loses its oldest revisions, and says so until a compa
     versions.dropCompacted();
     expect(versions.limited).toEqual([]);
   }
-});
-
-test("the earlier release gets all stores' revisions in order, and each page only once", () => {
-  const [values, archive] = [new MemoryValues(), new MemoryArchive()];
-  const { cluster } = overwritten(values);
-  const former = { text: "", first: 0, next: 0 };
-  const exportMore = (): void => {
-    const steps = cluster.tree.versions.export()!({ ...former });
-    let step = steps.next();
-    for (; step.done !== true; step = steps.next()) former.next = archive.add(...step.value) + 1;
-    former.text = step.value;
-  };
-  exportMore();
-  const { next } = former;
-  for (const name of [storeMark, "a", "b"]) {
-    const path = `/global/other/${name}`;
-    const operation = { kind: "put", path, data: bytes(name), owner: 0 } as const;
-    cluster.apply({ kind: "values", operations: [operation] });
-    put(cluster, "k", name.repeat(2_000));
-  }
-  exportMore();
-  expect(former.next).toBe(next + 1);
-  const last = TransactionPage.restored(archive.read(next)!).entries(0);
-  expect(last.map(({ index }) => cluster.tree.appliedIndex - index)).toEqual([5, 4, 3, 2, 1, 0]);
-
-  const restorer = Tree.restorer({ values });
-  for (const record of recordsOf(cluster.tree))
-    if (record.kind !== "versions") restorer.add(record);
-  const tree = restorer.finish();
-  const steps = restorer.importHistory(former.text);
-  for (let step = steps.next(); step.done !== true;) step = steps.next(archive.read(step.value));
-  expect(versionsOf(tree, "k", 0)).toEqual(versionsOf(cluster.tree, "k", 0));
-});
-
-test("the earlier release's revisions begin after a delete too large to read at once", () => {
-  const { cluster } = overwritten(new MemoryValues());
-  for (let at = 0; at < 70; at += 1) put(cluster, `m${at}`, "x".repeat(1_000_000));
-  const operation = { kind: "clear-keys", root, range: { from: "\0", to: undefined } } as const;
-  const { index } = cluster.apply({ kind: "values", operations: [operation] });
-  put(cluster, "k", "z");
-  const steps = cluster.tree.versions.export()!({ text: "", first: 0, next: 0 });
-  let step = steps.next();
-  for (; step.done !== true; step = steps.next())
-    expect(Math.max(...step.value[0].map((it) => it.byteLength))).toBeLessThan(3_000_000);
-  expect(JSON.parse(step.value)).toMatchObject({
-    history: { floor: index, pages: [[expect.any(Number), 1, index + 1, index + 1]] },
-  });
 });
 
 test("a search finds exactly the writes of keys, in full pages and after a restart", () => {

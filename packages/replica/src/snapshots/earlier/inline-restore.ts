@@ -1,14 +1,14 @@
 import { PackedRecords, StorageError, type StoredValue, type Values } from "@meridian/storage";
 import type { TreeRestorer } from "@meridian/tree";
-import { SnapshotDecoder } from "./snapshot-decoder.ts";
+import { SnapshotDecoder } from "../snapshot-decoder.ts";
 
 /**
- * The value store of a tree whose snapshot has all data; see `isInlineUnder`. It finds that data in
- * the snapshot's list, so that a start needs no space for another copy.
+ * The value store of a tree whose snapshot has an earlier form, with all data in its records. If
+ * the snapshot also lists that data, the tree takes the listed values, and needs no third copy.
  */
 export class InlineRestore {
   readonly #values: Values;
-  /** The listed values by their hashes, until the restore ends. */
+  /** The listed values by their hashes. */
   readonly #listed: Map<string, StoredValue>;
 
   constructor(values: Values) {
@@ -25,13 +25,11 @@ export class InlineRestore {
     return this.#values.hold(values);
   }
 
-  /** Adds the old revisions, whose records are in the list's last value; see `SnapshotEncoder`. */
-  finish(restorer: TreeRestorer): void {
+  /** Adds the old revisions, whose records are the list's last value. Returns false for none. */
+  addRevisions(restorer: TreeRestorer): boolean {
     const { listed } = this.#values;
-    new SnapshotDecoder(restorer, new PackedRecords(bytesOf(listed.at(-1))), listed).decode(
-      Infinity,
-    );
-    this.#listed.clear();
+    const records = new PackedRecords(bytesOf(listed.at(-1)));
+    return new SnapshotDecoder(restorer, records, listed).decode(Infinity) > 0;
   }
 }
 
