@@ -37,7 +37,12 @@ function setUp(
     node: "a",
     witness: false,
     storage: {
-      values: { listed: [], hold: () => () => {}, list: () => ({ drain: () => {} }) },
+      values: {
+        listed: [],
+        runsOf: () => [],
+        hold: () => () => {},
+        list: () => ({ drain: () => {} }),
+      },
       log: { snapshot: () => markAt(current), firstIndex: () => 1, lastIndex: () => 9 },
       openSnapshot() {
         const records = read(current);
