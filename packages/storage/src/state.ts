@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { NodeId } from "@meridian/consensus";
+import { upgradedState } from "./earlier/first-format.ts";
 import { generationChain } from "./keys.ts";
 import { laterFormat, StorageError } from "./storage-error.ts";
 import { readUint53, uint53Bytes, writeUint32, writeUint53 } from "./uint53.ts";
@@ -33,7 +34,7 @@ export interface DurableState {
   /** Term in the member file at the time of writing. The file may be ahead, but never behind. */
   readonly term: number;
   readonly vote: NodeId | undefined;
-  /** Revision of the member file at the time of writing; 0 if an older release wrote the state. */
+  /** Revision of the member file at the time of writing; 0 in the first format. */
   readonly memberRevision: number;
   /** Checksum of the current snapshot's description; undefined without a snapshot. */
   readonly snapshotChecksum: number | undefined;
@@ -70,10 +71,9 @@ export function endingAt(log: LogExtent, lastIndex: number, lastChain: number): 
 }
 
 const format = 2;
-/** The first format, which had no revision. */
-const oldFormat = 1;
-const fixedBytes = (longs: number): number => 4 + 1 + longs * uint53Bytes + 4 * 4 + 1;
 const longFields = 8;
+/** Size of the state without its vote. */
+const fixedBytes = 4 + 1 + longFields * uint53Bytes + 4 * 4 + 1;
 
 /**
  * Encodes the state. Numbers are big-endian.
@@ -84,10 +84,9 @@ const longFields = 8;
  */
 export function encodeState(state: DurableState): Buffer {
   const { log, vote = "" } = state;
-  const voteAt = fixedBytes(longFields);
   // Every byte is overwritten below. Zeroed memory would need a separate, more expensive
   // allocation.
-  const value = Buffer.allocUnsafe(voteAt + Buffer.byteLength(vote));
+  const value = Buffer.allocUnsafe(fixedBytes + Buffer.byteLength(vote));
   value[4] = format;
   let offset = writeUint53(value, state.sequence, 5);
   offset = writeUint53(value, log.firstIndex, offset);
@@ -103,7 +102,7 @@ export function encodeState(state: DurableState): Buffer {
   offset = writeUint32(value, state.snapshotChecksum ?? 0, offset);
   value[offset] =
     (state.snapshotChecksum === undefined ? 0 : 1) + (state.vote === undefined ? 0 : 2);
-  value.write(vote, voteAt);
+  value.write(vote, fixedBytes);
   writeUint32(value, crc32(value.subarray(4)), 0);
   return value;
 }
@@ -112,18 +111,15 @@ export function encodeState(state: DurableState): Buffer {
  * Decodes the output of `encodeState`.
  * @throws {StorageError} CORRUPT.
  */
-export function decodeState(value: Buffer): DurableState {
-  const longs = value[4] === oldFormat ? longFields - 1 : longFields;
-  const fixed = fixedBytes(longs);
-  if (value.length < fixed || crc32(value.subarray(4)) !== value.readUInt32BE(0)) {
+export function decodeState(stored: Buffer): DurableState {
+  const value = upgradedState(stored);
+  if (value.length < fixedBytes || crc32(value.subarray(4)) !== value.readUInt32BE(0)) {
     throw new StorageError("CORRUPT", "the state record of the table does not match its checksum");
   }
-  if (value[4] !== format && value[4] !== oldFormat) {
-    throw laterFormat("the state record", value[4]);
-  }
+  if (value[4] !== format) throw laterFormat("the state record", value[4]);
   const long = (i: number): number => readUint53(value, 5 + i * uint53Bytes);
-  const short = (i: number): number => value.readUInt32BE(5 + longs * uint53Bytes + i * 4);
-  const flags = value[fixed - 1] as number;
+  const short = (i: number): number => value.readUInt32BE(5 + longFields * uint53Bytes + i * 4);
+  const flags = value[fixedBytes - 1] as number;
   return {
     sequence: long(0),
     log: {
@@ -137,8 +133,8 @@ export function decodeState(value: Buffer): DurableState {
     },
     commitIndex: long(5),
     term: long(6),
-    memberRevision: value[4] === oldFormat ? 0 : long(7),
+    memberRevision: long(7),
     snapshotChecksum: (flags & 1) === 0 ? undefined : short(3),
-    vote: (flags & 2) === 0 ? undefined : value.toString("utf8", fixed),
+    vote: (flags & 2) === 0 ? undefined : value.toString("utf8", fixedBytes),
   };
 }

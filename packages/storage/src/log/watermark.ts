@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { invariant } from "@meridian/consensus";
+import { upgradedSlot } from "../earlier/first-format.ts";
 import type { Files, OpenFile } from "../medium.ts";
 import { StorageError } from "../storage-error.ts";
 import type { DurableState } from "../state.ts";
@@ -11,7 +12,7 @@ export interface Mark {
   readonly sequence: number;
   readonly lastIndex: number;
   readonly lastChain: number;
-  /** Revision of the member file; 0 in slots written by older releases. */
+  /** Revision of the member file; 0 in the first format. */
   readonly memberRevision: number;
 }
 
@@ -133,8 +134,6 @@ function newestOf(marks: readonly (Mark | undefined)[]): Mark {
 const slots = 2;
 const anchors = 2;
 const slotBytes = 32;
-/** Size of a slot in the old format, which has no member file revision. */
-const oldSlotBytes = 24;
 /** Distance between slots: at least one disk sector, so that a torn write damages only one. */
 const slotDistanceBytes = 4096;
 const writesPerSync = 256;
@@ -145,22 +144,22 @@ function encodeSlot(state: DurableState): Buffer {
   writeUint53(slot, state.sequence, 4);
   writeUint53(slot, state.log.lastIndex, 12);
   writeUint32(slot, state.log.lastChain, 20);
-  writeUint53(slot, state.memberRevision, oldSlotBytes);
+  writeUint53(slot, state.memberRevision, 24);
   writeUint32(slot, crc32(slot.subarray(4)), 0);
   return slot;
 }
 
 function decodeSlot(data: Buffer): Mark | undefined {
-  const size = [slotBytes, oldSlotBytes].find((bytes) => isIntact(data.subarray(0, bytes), bytes));
-  if (size === undefined) return undefined;
+  const slot = isIntact(data.subarray(0, slotBytes)) ? data : upgradedSlot(data);
+  if (slot === undefined) return undefined;
   return {
-    sequence: readUint53(data, 4),
-    lastIndex: readUint53(data, 12),
-    lastChain: data.readUInt32BE(20),
-    memberRevision: size === slotBytes ? readUint53(data, oldSlotBytes) : 0,
+    sequence: readUint53(slot, 4),
+    lastIndex: readUint53(slot, 12),
+    lastChain: slot.readUInt32BE(20),
+    memberRevision: readUint53(slot, 24),
   };
 }
 
-function isIntact(slot: Buffer, bytes: number): boolean {
-  return slot.length === bytes && crc32(slot.subarray(4)) === slot.readUInt32BE(0);
+function isIntact(slot: Buffer): boolean {
+  return slot.length === slotBytes && crc32(slot.subarray(4)) === slot.readUInt32BE(0);
 }

@@ -1,5 +1,6 @@
 import type { ConfigurationCodec, NodeId } from "@meridian/consensus";
 import { readChecked, writeChecked } from "./checked-lines.ts";
+import { firstFormatMember } from "../earlier/first-format.ts";
 import type { Files } from "../medium.ts";
 import type { StorageOptions } from "../options.ts";
 import type { Identity, MemberRecord } from "../storage.ts";
@@ -51,9 +52,8 @@ export interface FoundMember {
 
 /**
  * Reads the member from the newer of its two files, or returns undefined if neither exists. The
- * term and vote are always written to both files. A member created by an older release has no copy
- * and no birth. In that case `birth` generates one, and the member counts as admitted, since it has
- * already participated. If both files are damaged, the member cannot be repaired.
+ * term and vote are always written to both files. A member of the first format has no copy and no
+ * birth, so `birth` generates one. If both files are damaged, the member cannot be repaired.
  * @throws {StorageError} CORRUPT, IO.
  */
 export async function readMember(
@@ -146,10 +146,8 @@ type StoredMember = Omit<Member, "forced"> & {
 function parseMember(stored: StoredMember, codec: ConfigurationCodec, birth: () => string): Member {
   const { identity, witness, term, vote } = stored;
   switch (stored.format) {
-    case 1: {
-      const member = firstMember(identity, witness, birth());
-      return { ...member, term, vote, admitted: true, revision: 0, sequence: 0 };
-    }
+    case 1:
+      return { ...firstMember(identity, witness, birth()), term, vote, ...firstFormatMember };
     case 2: {
       const forced = stored.forced && {
         index: stored.forced.index,

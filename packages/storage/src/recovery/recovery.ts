@@ -1,3 +1,4 @@
+import { uncheckedIdentity } from "../earlier/first-format.ts";
 import { isParked } from "../earlier/parked-values.ts";
 import { recoverAcquaintances, type RecoveredAcquaintances } from "../member/acquaintances.ts";
 import { decodeChecked } from "../member/checked-lines.ts";
@@ -109,10 +110,7 @@ export function checkIdentity(table: Table, { identity, refoundedFrom }: Member)
 function parseIdentity(value: Buffer): Member["identity"] {
   const what = "the table's record of its member";
   try {
-    // Older releases did not write the checksum line.
-    const isChecked = value.includes("\n");
-    const identity = isChecked ? decodeChecked(value, what) : JSON.parse(value.toString());
-    return identity as Member["identity"];
+    return (uncheckedIdentity(value) ?? decodeChecked(value, what)) as Member["identity"];
   } catch (cause) {
     throw new StorageError("CORRUPT", `${what} cannot be read`, { cause });
   }
