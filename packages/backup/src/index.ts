@@ -27,15 +27,15 @@ export { type Difference, differenceOf } from "./content/difference.ts";
 export { type KnownStore, presentStores, presentTable } from "./content/known-stores.ts";
 export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
+export { completed } from "./earlier/completion.ts";
 export { contentOfSnapshot } from "./etcd/snapshot-content.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
-export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
+export { isHomeOf, lackInWords, lacksAt, subtreeOf, uncovered } from "./lacks.ts";
 export {
   alternativeTo,
   type Backup,
   type Choice,
   chooseBackup,
-  completed,
   planRestore,
   readBackups,
   type Share,

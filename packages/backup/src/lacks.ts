@@ -1,37 +1,5 @@
-import {
-  globalCluster,
-  isWithin,
-  mayHold,
-  parseZones,
-  zonesPath,
-  type ZoneTable,
-} from "@meridian/tree";
+import { globalCluster, isWithin, parseZones, zonesPath, type ZoneTable } from "@meridian/tree";
 import type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
-import { stateAt } from "./archive/reader.ts";
-import type { BackupStore } from "./store/store.ts";
-
-/**
- * Returns the zones missing from a backup. Earlier releases do not record them, but they can be
- * inferred from a backup of "/": a restricted zone appears in the zone table, but its root node is
- * absent.
- */
-export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<readonly Lack[]> {
-  const { lacks, path, region = "", incarnations = {}, isWhole } = manifest;
-  if (lacks !== undefined || path !== "/" || !isWhole) return lacks ?? [];
-  const first = await stateAt(store, manifest, Infinity, (it) => it === zonesPath);
-  const table = tableOf(first.nodes.get(zonesPath));
-  if (typeof table === "string" || first.damages.length > 0 || !table.isRestricted) return [];
-  const regions = Object.keys(incarnations).filter((name) => name !== globalCluster);
-  const roots = new Set(table.roots(regions));
-  const { nodes } = await stateAt(store, manifest, Infinity, (it) => roots.has(it));
-  return [...roots].flatMap((root) => {
-    const ownership = table.ownership(root);
-    const { cluster: home = "", residency } = ownership;
-    if (residency === undefined || nodes.has(root)) return [];
-    const cause = mayHold(ownership, region) ? "caller" : "residency";
-    return [{ path: root, cause, home, residency }];
-  });
-}
 
 /** Leaves out the zones that a backup still had at a time. */
 export function lacksAt(lacks: readonly Lack[], atMs: number): readonly Lack[] {
@@ -164,6 +132,7 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
   }
 }
 
-function tableOf(node: NodeRecord | undefined): ZoneTable | string {
+/** Parses the znode of the zone table. A string says why it is no table. */
+export function tableOf(node: NodeRecord | undefined): ZoneTable | string {
   return parseZones(Buffer.from(node?.data ?? "", "base64").toString());
 }

@@ -1,6 +1,6 @@
 import type { Manifest } from "./archive/format.ts";
 import { type Damage, verifyBackup } from "./archive/reader.ts";
-import { completed } from "./moments/choice.ts";
+import { completed } from "./earlier/completion.ts";
 import { openForks } from "./moments/forks.ts";
 import type { Fork } from "./moments/histories.ts";
 import { lineOf, replaces } from "./moments/lineage.ts";

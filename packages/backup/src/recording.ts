@@ -64,7 +64,7 @@ export class Recording {
   #isWaiting = false;
   /** The flush that a silence has started. It never rejects. */
   #silentFlush: Promise<void> | undefined;
-  /** The time of the snapshot on the platform's clock; undefined from an earlier release. */
+  /** The time of the snapshot on the platform's clock, once the node has told it. */
   #snapshotMs: number | undefined;
   /** When the last bookmark was read. The client queues the next one only after that. */
   #bookmarkedMs: number;

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import {
   createBackup,
-  lacksOf,
   listBackups,
   type Manifest,
   planPrune,
+  readBackups,
   recordBeginning,
   recordWriting,
   Restores,
@@ -68,7 +68,9 @@ test("a backup of an earlier release shows what it lacks by its zone table", asy
   const nodes = [change("/meridian/zones", JSON.stringify(zones)), change("/kept", "")];
   const events = [start, { kind: "snapshot-part", nodes }, { kind: "snapshot-end" }];
   const manifest = await createBackup(clientWith(events), store, options());
-  expect(await lacksOf(store, manifest)).toEqual([vault]);
+  const stored = await store.read(`${manifest.id}/manifest.json`);
+  expect(await readBackups([store])).toMatchObject([{ manifest: { lacks: [vault] } }]);
+  expect(await store.read(`${manifest.id}/manifest.json`)).toEqual(stored);
 });
 
 test("a snapshot that begins again keeps nothing of its first attempt", async () => {

@@ -1,6 +1,8 @@
+import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 
 import { type Manifest, openStore } from "@meridian/backup";
 import { silentLog } from "@meridian/serving";
@@ -9,8 +11,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { type NodeConfig, singleNode } from "../src/config.ts";
 import { readRestoration } from "../src/data/restored-data.ts";
 
-/** Reads an empty backup for the region `local`. Returns its incarnation and the warnings. */
-async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>) {
+/** Reads a backup for the region `local`. Returns its incarnation and the warnings. */
+async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>, file?: Buffer) {
   const data = mkdtempSync(join(tmpdir(), "meridian-restored-"));
   onTestFinished(() => rmSync(data, { recursive: true }));
   const store = await openStore(data);
@@ -18,6 +20,7 @@ async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>) 
   const empty = { path: "/", startedMs: 0, untilMs: 0, isWhole: true, segments: [], lacks: [] };
   const manifest: Manifest = { format: 1, id, ...empty, ...facts };
   await store.write(`${id}/manifest.json`, Buffer.from(JSON.stringify(manifest)));
+  if (file) await store.write(`${id}/${manifest.segments[0]?.name}`, file);
   let warned = "";
   const log = { ...silentLog, warn: (_: object, text: string) => void (warned += text) };
   const source = { store, manifest, moment: Infinity, incarnation: undefined, without: [] };
@@ -39,4 +42,14 @@ test("a restore warns of the revisions that it cannot keep", async () => {
   expect((await restore({ doors, regions: { far: [] } }, { jumps })).warned).toContain(
     "another home",
   );
+});
+
+test("a backup without versions is refused with the command that reads it", async () => {
+  const file = gzipSync(
+    JSON.stringify({ timeMs: 0, position: "", nodes: [{ path: "/a", data: "" }] }),
+  );
+  const sha256 = createHash("sha256").update(file).digest("hex");
+  const times = { transactions: 1, fromMs: 0, toMs: 0 };
+  const segments = [{ name: "000001.jsonl.gz", kind: "snapshot", sha256, ...times }] as const;
+  await expect(restore({}, { segments }, file)).rejects.toThrow("use `meridian backup restore`");
 });

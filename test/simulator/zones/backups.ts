@@ -3,7 +3,6 @@ import { setImmediate } from "node:timers/promises";
 import {
   type BackupStore,
   createBackup,
-  lacksOf,
   type Manifest,
   type NodeRecord,
   stateAt,
@@ -154,7 +153,7 @@ async function savedIn(part: Part, root: string): Promise<Saved | undefined> {
   const manifest = await part.manifest;
   if (manifest?.isWhole !== true) return undefined;
   const { nodes } = await stateAt(store, manifest, Infinity);
-  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(store, manifest), root);
+  const { chosen, lacks } = subtreeOf(nodes, manifest.lacks ?? [], root);
   if (lacks.length > 0 || chosen.length === 0) return undefined;
   return { cluster, nodes: chosen, table: nodes.get(zonesPath) };
 }

@@ -4,7 +4,7 @@ import { durationText } from "@meridian/input";
 import { eraOf, MeridianError } from "@meridian/wire";
 import type { Lack, Manifest } from "../archive/format.ts";
 import { createBackup, type CreateOptions } from "../create.ts";
-import { lackInWords, lacksOf, uncovered } from "../lacks.ts";
+import { lackInWords, uncovered } from "../lacks.ts";
 import { homesOf } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import { OldMirrors } from "./old-mirrors.ts";
@@ -71,7 +71,7 @@ export async function backUpPart(
     },
   });
   if (!manifest.isWhole) say("interrupted during the snapshot: the backup is incomplete");
-  return { manifest, lacks: sayLacks(manifest, await lacksOf(store, manifest)) };
+  return { manifest, lacks: sayLacks(manifest, manifest.lacks ?? []) };
 }
 
 /** Returns a function for notes that names a part's cluster. */

@@ -2,7 +2,7 @@ import type { Meridian } from "@meridian/client";
 import { deleteBackup } from "../archive/deletion.ts";
 import type { Manifest } from "../archive/format.ts";
 import { storedBackups } from "../archive/reader.ts";
-import { completed } from "../moments/choice.ts";
+import { completed } from "../earlier/completion.ts";
 import { forkInWords } from "../moments/forks.ts";
 import { planPrune } from "../prune.ts";
 import type { BackupStore } from "../store/store.ts";
@@ -114,15 +114,14 @@ export class Retention {
       cluster,
       prefix: path === "/" ? undefined : path,
       onInventory: ({ opened }) => {
-        timeMs ??= opened?.timeMs ?? this.#world.wallMs();
+        timeMs ??= opened?.timeMs;
         stream.close();
       },
       onSilence: (silentMs) => {
         if (silentMs >= silenceMsMax) stream.close();
       },
     });
-    // A node that sends no inventory is older than any that tells its time.
-    const { done } = await stream.next();
-    return timeMs ?? (done === true ? undefined : this.#world.wallMs());
+    await stream.next();
+    return timeMs;
   }
 }

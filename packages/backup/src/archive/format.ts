@@ -126,8 +126,8 @@ export interface Manifest {
   /** The jumps of the doors' revisions, by cluster. Absent in old backups. */
   readonly jumps?: Readonly<Record<string, Inventory["numberings"][number]["jumps"]>>;
   /**
-   * Zones that were omitted at any point during the backup. Absent if no node reported omissions;
-   * see `lacksOf`.
+   * Zones that were omitted at any point during the backup. Absent in old backups; see
+   * `completed`.
    */
   readonly lacks?: readonly Lack[];
   /** Set if the backup is one part of a backup of all clusters. `region` then names its cluster. */

@@ -20,7 +20,7 @@ import {
   type Moment,
   replay,
 } from "../archive/reader.ts";
-import { lackInWords, lacksOf, subtreeOf } from "../lacks.ts";
+import { lackInWords, subtreeOf } from "../lacks.ts";
 import {
   alternativeTo,
   type Backup,
@@ -333,7 +333,7 @@ export class BackupMoment {
     const { path, region } = this.manifest;
     if (!isWithin(root, path)) throw this.#refusal(`has only ${path}: choose another backup`);
     const atMs = typeof this.#moment === "number" ? this.#moment : this.#lastMs;
-    const all = await lacksOf(this.location, this.manifest);
+    const all = this.manifest.lacks ?? [];
     // Without a table, a lacking zone above the root would seem to contain the store's zone.
     const near = all.filter((lack) => path === "/" || isWithin(lack.path, root));
     const [lack] = subtreeOf(this.#tables, near, root, atMs).lacks;

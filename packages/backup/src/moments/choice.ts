@@ -8,13 +8,12 @@ import {
   replay,
   timeOfTransaction,
 } from "../archive/reader.ts";
-import { lacksOf } from "../lacks.ts";
+import { completed } from "../earlier/completion.ts";
 import type { BackupStore } from "../store/store.ts";
 import { forkInWords } from "./forks.ts";
 import { incarnationOf, replaces } from "./lineage.ts";
 import { forkAt, momentsOf, spanAt } from "./moments.ts";
 import { reachOf, type Span, staysOf, type Target } from "./spans.ts";
-import { layoutOf } from "./survey.ts";
 import { zonesOf } from "./zones.ts";
 
 /** A backup and its location. */
@@ -58,13 +57,6 @@ export async function readBackups(stores: readonly BackupStore[]): Promise<reado
     for (const manifest of await listBackups(store))
       backups.push({ store, manifest: await completed(store, manifest) });
   return backups.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
-}
-
-/** Adds to the manifest of an earlier release what only the backup's files tell. */
-export async function completed(store: BackupStore, manifest: Manifest): Promise<Manifest> {
-  if (manifest.layout !== undefined) return manifest;
-  const lacks = await lacksOf(store, manifest);
-  return { ...manifest, layout: await layoutOf(store, manifest), ...(lacks[0] && { lacks }) };
 }
 
 /**

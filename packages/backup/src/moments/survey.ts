@@ -1,5 +1,4 @@
 import {
-  comparePaths,
   globalCluster,
   identityPath,
   parentOf,
@@ -12,10 +11,8 @@ import {
   zonesPath,
 } from "@meridian/tree";
 import type { Layout, Lifetime, Manifest, NodeRecord, Transaction } from "../archive/format.ts";
-import { replay } from "../archive/reader.ts";
 import { hasContent } from "../content/known-stores.ts";
 import { exactOf } from "../numbering.ts";
-import type { BackupStore } from "../store/store.ts";
 
 /** Derives a backup's layout from its transactions, in the order of its stream. */
 export class Survey {
@@ -116,26 +113,6 @@ export class Survey {
     if (mark.data !== undefined && exactOf(mark).stat?.czxid === 0) roots.push({ path });
     return { switches: continued(switches, roots, atMs) };
   }
-}
-
-/**
- * Reads the layout of a backup whose manifest has none. A damaged file adds what is readable of
- * it; a restore and `verifyBackup` report the damage.
- */
-export async function layoutOf(store: BackupStore, manifest: Manifest): Promise<Layout> {
-  const survey = new Survey();
-  // A snapshot is in tree order, and the zone table is the last of the tables.
-  let isPastTables = manifest.path !== "/";
-  for (const segment of manifest.segments) {
-    if (isPastTables && segment.kind === "snapshot") continue;
-    const part = { ...manifest, segments: [segment] };
-    for await (const { transactions } of replay(store, part, Infinity)) {
-      for (const transaction of transactions) survey.add(transaction);
-      const last = transactions.at(-1)?.nodes.at(-1)?.path ?? "/";
-      isPastTables ||= comparePaths(last, zonesPath) > 0;
-    }
-  }
-  return survey.layout;
 }
 
 /** The home of each zone of a table, and of the paths outside all of them. */

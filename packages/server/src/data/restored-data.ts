@@ -6,7 +6,6 @@ import {
   type Lack,
   lackInWords,
   lacksAt,
-  lacksOf,
   listBackups,
   type Manifest,
   type Moment,
@@ -45,6 +44,7 @@ import { UnmergedRanges } from "./unmerged-ranges.ts";
 /** The backup and point in time from which an empty node is restored. */
 export interface RestoreSource {
   readonly store: BackupStore;
+  /** As `readBackups` returns it, with what an earlier release has not recorded. */
   readonly manifest: Manifest;
   readonly moment: Moment;
   /** The new incarnation. Defaults to the highest incarnation in the store plus one. */
@@ -109,7 +109,7 @@ export async function readRestoration(
   // identical.
   const changes = tables.reduce((sum, { index }) => sum + index, emptied?.roots.size ?? 0);
   const copy = { ...read, term: read.term + (changes % 2 ** 30) };
-  await checkZones(config, { ...copy, before, tier }, source, log);
+  checkZones(config, { ...copy, before, tier }, source, log);
   const restores = new Restores(await store.list());
   const backups = await listBackups(store);
   const histories = backups.map(({ incarnations, indexes }) => {
@@ -250,14 +250,14 @@ function withMoved(lacks: readonly Lack[], before: ZoneTable, now: ZoneTable): r
 }
 
 /** Rejects a backup that lacks a zone owned by this cluster, because the zone would start empty. */
-async function checkZones(
+function checkZones(
   config: NodeConfig,
   { tree, atMs, before, tier }: Copy & { before: ZoneTable; tier: ZoneTable | undefined },
-  { store, manifest, without }: RestoreSource,
+  { manifest, without }: RestoreSource,
   log: Log,
-): Promise<void> {
+): void {
   const cluster = clusterOf(config);
-  const lacking = lacksAt(await lacksOf(store, manifest), atMs);
+  const lacking = lacksAt(manifest.lacks ?? [], atMs);
   const own = withMoved(lacking, before, tier ?? tree.holding.zones).filter(({ path }) => {
     if (tier?.ownership(path).cluster === cluster) return true;
     // The zone may have moved since the backup began.
@@ -354,9 +354,12 @@ async function copyOf(cluster: string, source: RestoreSource): Promise<Copy> {
 
 /** `isOwn` means that the backup was read from the cluster that is restored. */
 function changeOf({ path, data = "", exact }: NodeRecord, isOwn: boolean): Change {
+  // Only builds from before release 0.1.0 wrote none. Invented versions would repeat real ones.
   if (exact === undefined) {
     const advice = "start with an empty data directory and use `meridian backup restore`";
-    throw new InputError(`the backup was made by an earlier release, without versions: ${advice}`);
+    throw new InputError(
+      `the backup has no versions of znodes, which a node needs to start from it: ${advice}`,
+    );
   }
   const message = ChangeMessage.decode(Buffer.from(exact, "base64"));
   const change = decodeChange({ ...message, path, data: Buffer.from(data, "base64") });
