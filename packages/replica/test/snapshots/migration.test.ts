@@ -162,6 +162,7 @@ class CrashingDisk extends MemoryDisk {
     };
     const isInterrupted = await Promise.race([interrupted, open().then(() => false)]);
     this.#survives = undefined;
+    left = -1;
     if (!isInterrupted) this.crash(crash);
     return isInterrupted;
   }
