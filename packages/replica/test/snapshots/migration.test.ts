@@ -40,6 +40,9 @@ const forms: readonly (readonly [string, Form])[] = [
   ["a parked table whose files are gone", { image: "plain", without: /parked-values-\d+$/ }],
 ];
 
+/** A crashed member would report its progress for ever. */
+const timerless: Clock = { ...systemClock, after: () => () => undefined };
+
 const whole = {
   present: Object.fromEntries(puts),
   revisions: puts.map(([name, data], at) => {
@@ -214,7 +217,7 @@ function opened(
   disk: MemoryDisk,
   { image }: Form,
   log: Log = silentLog,
-  clock: Clock = systemClock,
+  clock: Clock = timerless,
 ): Promise<MemberData> {
   const cipher = image === "encrypted" ? new Cipher([key]) : undefined;
   return openMemberData({
