@@ -72,6 +72,7 @@ describe.each(forms)("a member with %s", (_, form) => {
   ])("loses nothing if a crash ends %s at any operation", async (__, keepUnsynced) => {
     let operations = 0;
     for (let isInterrupted = true; isInterrupted; operations += 1) {
+      expect(operations, "the migration ends").toBeLessThan(500);
       const disk = await diskWith(form);
       const crash = { keepUnsynced, random: randomOf(operations) };
       // The second attempt meets what the first has left.
@@ -181,7 +182,7 @@ class CrashingDisk extends MemoryDisk {
 const parts = new Set(["files", "pageFolder", "table"]);
 const openings = new Set(["openTable", "nextTable", "create", "open"]);
 
-/** Asks `survives` before each method of a medium, its tables and its files. If not, it hangs. */
+/** Calls `survives` before each method of a medium, of its tables and of its files. */
 function watched<It extends object>(target: It, survives: () => boolean): It {
   return new Proxy(target, {
     get: (_, name: string) => {
@@ -189,7 +190,8 @@ function watched<It extends object>(target: It, survives: () => boolean): It {
       if (parts.has(name)) return watched(member as object, survives);
       if (typeof member !== "function") return member;
       return (...given: unknown[]) => {
-        if (!survives()) return new Promise(() => undefined);
+        // The disk ignores a crashed process, unless that has yet to claim it.
+        if (!survives() && name === "openTable") return new Promise(() => undefined);
         const result = member.apply(target, given);
         if (!openings.has(name)) return result;
         return result.then((it?: object) => it && watched(it, survives));
