@@ -107,7 +107,7 @@ function verbOf(text: string): Verb {
 function blockLockout(error: unknown): never {
   if (!hasCode(error, "BAD_ARGUMENTS")) throw error;
   const { description: message, hint } = error;
-  throw isLockout({ message, hint }) ? blocked(message) : error;
+  throw isLockout({ hint }) ? blocked(message) : error;
 }
 
 function checkIdentity(identity: string): void {

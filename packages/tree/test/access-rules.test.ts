@@ -116,9 +116,8 @@ test("rules that would lock their writer out are refused, unless they say that i
   const { result } = write(cluster, table);
   expect(result).toMatchObject({ code: "BAD_ARGUMENTS" });
   expect(JSON.stringify(result)).toContain(`would lock out ${root}`);
-  const { message = "", hint = "" } = result.kind === "failed" ? result : {};
-  expect([isLockout({ message: "reworded", hint }), isLockout({ message })]).toEqual([true, true]);
-  expect(isLockout({ message: `unknown key "${message}"` })).toBe(false);
+  const { hint = "" } = result.kind === "failed" ? result : {};
+  expect([isLockout({ hint }), isLockout({})]).toEqual([true, false]);
   expect(codeOf(write(cluster, table, []))).toBe("BAD_ARGUMENTS");
   expect(codeOf(write(cluster, { ...table, forced: true }))).toBe("");
   expect(codeOf(write(cluster, tableOf([])))).toBe("PERMISSION_DENIED");

@@ -473,14 +473,13 @@ test("a multi of an earlier release is checked part by part, as it was then", ()
   expect(codeOf(tree.apply({ kind: "multi", operations }))).toBe("QUOTA_EXCEEDED");
 });
 
-test("a refusal names its quota in the hint, and that of an earlier release in the message", () => {
+test("a refusal names its quota in the hint", () => {
   const tree = new Cluster("global");
   const [quota, other] = [{ path: "/global/a", nodesMax: 1 }, { path: "/" }];
   tree.create("/global/a", "");
   limit(tree, quota);
   const { result } = tree.create("/global/a/b", "");
-  const { message = "", hint = "" } = result.kind === "failed" ? result : {};
-  for (const refusal of [{ message: "reworded", hint }, { message }])
-    expect([isRefusalBy(quota, refusal), isRefusalBy(other, refusal)]).toEqual([true, false]);
-  expect(isRefusalBy(quota, { message, hint: "full" })).toBe(false);
+  const { hint = "" } = result.kind === "failed" ? result : {};
+  expect([isRefusalBy(quota, { hint }), isRefusalBy(other, { hint })]).toEqual([true, false]);
+  expect(isRefusalBy(quota, { hint: "full" })).toBe(false);
 });

@@ -46,7 +46,8 @@ test("a node of 0.5.0 is refused, and no write is lost on either side", async (c
   await upgrade(second);
   await put(first, "/after");
   expect(await first.status()).toMatchObject({ lacking: [] });
-  await says(last);
+  await says(second);
+  expect((await last.status()).appliedIndex).toBeLessThan((await first.status()).appliedIndex);
 
   await upgrade(last);
   await until("the last node has caught up", 60_000, async () => {

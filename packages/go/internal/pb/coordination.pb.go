@@ -1559,7 +1559,7 @@ type KeepSessions struct {
 	Open bool `protobuf:"varint,2,opt,name=open,proto3" json:"open,omitempty"`
 	// Sessions to end because their clients have closed them.
 	Closed []*KeptSession `protobuf:"bytes,3,rep,name=closed,proto3" json:"closed,omitempty"`
-	// Root of a deleted store, all of whose sessions end. Only nodes may set it.
+	// Unused.
 	DeletedStore  string `protobuf:"bytes,4,opt,name=deleted_store,json=deletedStore,proto3" json:"deleted_store,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2817,7 +2817,7 @@ type Children struct {
 	// this path, in which a last component `{region}` stands for any name. The answer has `names`.
 	AtTemplate string `protobuf:"bytes,7,opt,name=at_template,json=atTemplate,proto3" json:"at_template,omitempty"`
 	// Lists only the contenders for the lock or election at `path`, which the caller must be allowed
-	// to read. Releases up to 0.4.0 ignore it and list all children.
+	// to read.
 	Queue         *QueueQuery `protobuf:"bytes,8,opt,name=queue,proto3" json:"queue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4701,7 +4701,7 @@ type CountResult struct {
 	// With `with_bound`: how many of the znode and its descendants have an access control list, a TTL
 	// or a session.
 	Bound uint64 `protobuf:"varint,2,opt,name=bound,proto3" json:"bound,omitempty"`
-	// Whether `bound` was counted. Servers of earlier releases ignore `with_bound`.
+	// Whether `bound` was counted.
 	HasBound      bool `protobuf:"varint,3,opt,name=has_bound,json=hasBound,proto3" json:"has_bound,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -53,15 +53,11 @@ export function refuseWrite(
   return refuseByRules(rules, identities, verb, path);
 }
 
-const lockoutOpening = "these access rules would lock out";
 const lockoutHint = "lockout";
 
-/**
- * Whether a `BAD_ARGUMENTS` comes from `refuseLockout`. Servers of 0.5.0 and earlier send no hint,
- * so their message decides.
- */
-export function isLockout({ message, hint = "" }: Pick<Failure, "message" | "hint">): boolean {
-  return hint === "" ? message.startsWith(lockoutOpening) : hint === lockoutHint;
+/** Whether a `BAD_ARGUMENTS` comes from `refuseLockout`. */
+export function isLockout({ hint }: Pick<Failure, "hint">): boolean {
+  return hint === lockoutHint;
 }
 
 /** Refuses a new table that would lock its writer out. */
@@ -74,7 +70,7 @@ export function refuseLockout(
   const [writer = "anyone"] = identities;
   const who = identities.length === 0 ? "you, a caller without an identity" : identities.join(", ");
   const message =
-    `${lockoutOpening} ${who}: grant yourself admin on ${accessPath} first, ` +
+    `these access rules would lock out ${who}: grant yourself admin on ${accessPath} first, ` +
     `for example with \`meridian access grant '${writer}' / --verbs all\`, or force the ` +
     "change";
   return { code: "BAD_ARGUMENTS", message, hint: lockoutHint };

@@ -254,15 +254,9 @@ function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
   });
 }
 
-/**
- * Whether a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. Servers of 0.5.0 and
- * earlier send no hint, so their message decides.
- */
-export function isRefusalBy(
-  quota: Quota,
-  { message, hint = "" }: Pick<Failure, "message" | "hint">,
-): boolean {
-  return hint === "" ? message.startsWith(openingOf(quota)) : hint === hintOf(quota);
+/** Whether a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. */
+export function isRefusalBy(quota: Quota, { hint }: Pick<Failure, "hint">): boolean {
+  return hint === hintOf(quota);
 }
 
 function exceeded(quota: Quota, rest: string): Failure {

@@ -31,7 +31,7 @@ export function applyRemote(
   const { origin, incarnation, from, to } = operation;
   // An unnumbered copy may be given up for a producer that still has the history.
   if (state.copies.hasTorn) state.copies.end(origin, index);
-  // Members running earlier releases do not track `completeAfter`.
+  // Entries of earlier releases were applied without `completeAfter`.
   if (command.hasEarlierMerges === true) state.completeAfter.delete(origin);
   else if (!state.completeAfter.has(origin)) state.completeAfter.set(origin, from);
   const taken: Transaction[] = [];

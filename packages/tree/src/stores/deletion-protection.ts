@@ -19,8 +19,8 @@ export function protectedStoreIn(message: string): string | undefined {
 
 /**
  * Why a multi is refused, if it is a batch of a recursive delete that reaches a protected store.
- * The SDK of every release sends such a batch as a check of the subtree's top, followed by
- * deletions below it. Up to 0.4.0 it comes to the top only when all else is gone.
+ * The SDK sends such a batch as a check of the subtree's top, followed by
+ * deletions below it.
  */
 export function faultOfSubtreeDeletion(
   stores: readonly StoreRecord[],

@@ -1,10 +1,9 @@
 import { laterSettings, type StoreRecord } from "./store-record.ts";
 
 /**
- * A record as the table's JSON has it. The command of 0.5.0 refuses the whole table for one
- * unknown key, but neither checks nor reads what is inside `restored`. So `laterSettings` are kept
- * there, and that command still restores, clones and backs up stores. Unknown settings are
- * passed over, so that this release's command can read the tables of later ones.
+ * A record as the table's JSON has it. The stored format keeps `laterSettings` inside `restored`.
+ * Unknown settings are passed over, so that this release's command can read the tables of later
+ * ones.
  */
 export interface StoredRecord extends Omit<StoreRecord, "restored"> {
   readonly restored?:

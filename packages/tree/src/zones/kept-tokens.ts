@@ -66,7 +66,7 @@ function movedToken(index: number, { moved }: Zone, fence: number | undefined): 
 
 /**
  * Requests a snapshot from each home that preserves tokens because its fencing offset has changed.
- * Members running earlier releases do not make this request, so it is made only once
+ * Entries of earlier releases were applied without this request, so it is made only once
  * `completeAfter` is tracked.
  */
 export function fetchTokens(mirror: Owner, before: ZoneTable): void {

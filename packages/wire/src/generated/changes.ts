@@ -629,7 +629,7 @@ export interface IInventory {
   readonly numberings: readonly INumbering[];
   /**
    * The producer's time and ages when the stream opened, which are those of its snapshot. Only in
-   * the first inventory of a stream, and not from earlier releases.
+   * the first inventory of a stream.
    */
   readonly opened: IBookmark | undefined;
 }
@@ -904,8 +904,7 @@ export interface IBookmark {
   readonly quorumAgeMs: number;
   /**
    * 1 + the version of the producer's zone table, which decides what it has kept of the changes up
-   * to `seen`. Sent with the ages to a consumer with `own_only`. Earlier releases send it only with
-   * `seen`, or not at all.
+   * to `seen`. Sent with the ages to a consumer with `own_only`.
    */
   readonly zonesSeen: number;
   /** For an edge: the ranges that the producer lacks, or has lacked since the last bookmark. */
@@ -925,7 +924,7 @@ export interface IBookmark {
   readonly gaps: readonly IBackendGap[];
   /**
    * For a backup: the producer's clock when it measured `ages`, in milliseconds since 1970. 0 for
-   * other consumers, and from earlier releases.
+   * other consumers.
    */
   readonly timeMs: number;
 }

@@ -2394,7 +2394,7 @@ export interface IChildren {
   readonly atTemplate: string;
   /**
    * Lists only the contenders for the lock or election at `path`, which the caller must be allowed
-   * to read. Releases up to 0.4.0 ignore it and list all children.
+   * to read.
    */
   readonly queue: IQueueQuery | undefined;
 }
@@ -4266,7 +4266,7 @@ export interface ICountResult {
    * or a session.
    */
   readonly bound: number;
-  /** Whether `bound` was counted. Servers of earlier releases ignore `with_bound`. */
+  /** Whether `bound` was counted. */
   readonly hasBound: boolean;
 }
 /** Codec of CountResult. */

@@ -850,10 +850,7 @@ export interface ILivenessReport {
   readonly applied: number;
   /** The sender's uncorrected wall clock time, or 0 if it does not report one. */
   readonly wallMs: number;
-  /**
-   * Log formats added since the first release that the sender can read. Sent until the cluster uses
-   * all of them.
-   */
+  /** The abilities that the sender has and its cluster does not use yet. */
   readonly abilities: readonly string[];
   /** Sessions whose idle time the sender requests. */
   readonly asked: readonly number[];
@@ -1121,7 +1118,7 @@ export interface ILivenessAnswer {
   readonly overdueMs: number;
   /**
    * The leader's term, if writes forwarded for that term take effect only as entries of that term.
-   * It is 0 from a leader that passes writes to a backend, and from earlier releases.
+   * It is 0 from a leader that passes writes to a backend.
    */
   readonly boundTerm: number;
   /** Whether locks and elections may add data despite `growth_refusal`. */
@@ -1350,10 +1347,7 @@ export function readSessionSilence(r: Reader): ISessionSilence {
 export interface IRelayFrame {
   /** Describes the connection. Set only in the door's first frame. */
   readonly opening: IRelayOpening | undefined;
-  /**
-   * The next bytes of the connection. At most 4 MiB may be sent beyond the bytes that the receiver
-   * has consumed.
-   */
+  /** Unused. */
   readonly data: Uint8Array;
   /** Number of additional bytes that the sender of this frame has consumed. */
   readonly takenBytes: number;
@@ -2692,10 +2686,7 @@ export const PeerService: {
    * Admin.ForcePromote.
    */
   readonly refound: Method<IRefoundRequest, IRefoundResponse>;
-  /**
-   * Carries the calls of an etcd door with a strict root to a member of the root's group. Until an
-   * upgrade is finalized, it carries the bytes of one client's connection instead.
-   */
+  /** Carries the calls of an etcd door with a strict root to a member of the root's group. */
   readonly relay: Method<IRelayFrame, IRelayFrame>;
   /**
    * Carries out a client's unary call that another node received, with the client's rights. The
