@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readTime } from "../src/index.ts";
 
 /** A Tuesday, at 12:30:45 in Berlin. */
@@ -98,6 +98,7 @@ test.each([
   ["2026-03-06 12:00 PT", "PT is no known time zone"],
   ["2026-03-03 12:00 ART", "ART is no known time zone"],
   ["2026-03-03 12:00 Europe/Atlantis", "Europe/Atlantis is no known time zone"],
+  ["2026-03-03 12:00 SystemV/EST5", "SystemV/EST5 is no known time zone"],
   ["2026-03-03 12:00 +0100 UTC", "the offset is not that of UTC"],
   ["2026-03-03 12:00 +15", "more than 14 hours"],
   ["Feb 30 2026 12:00", "February 2026 has the days 1 to 28"],
@@ -155,6 +156,12 @@ test.each(["IST-5:30", "CET-1CEST,M3.5.0,M10.5.0/3", "<+03>-3", ":/no/such/file"
     expect(read("2026-03-03 12:30:45+01:00", zone)).toEqual({ ms: moment });
   },
 );
+
+test("a local time has the offset of a TZ without a name, which Temporal takes for UTC", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TZ", "CST-8");
+  expect(readTime("2026-03-03 19:30:45", { nowMs })).toEqual({ ms: moment });
+});
 
 test.each([":Europe/Berlin", "posix/Europe/Berlin", "/no/zoneinfo/Europe/Berlin"])(
   "a local time has daylight saving under TZ=%s",

@@ -1,4 +1,4 @@
-/** The months, from 1, and the weekdays, from 0 for Sunday, that a word names in one language. */
+/** The months, from 1, and the weekdays, from 1 for Monday, that a word names in one language. */
 export interface Language {
   months(word: string): readonly number[];
   weekdays(word: string): readonly number[];
@@ -40,7 +40,7 @@ function numbersNamed(locale: string, field: Field, typed: string): readonly num
     formatOf(locale, { [field]: style }),
     ...(isMonth ? [formatOf(locale, { [field]: style, day: "numeric" })] : []),
   ]);
-  const numbers = Array.from({ length: isMonth ? 12 : 7 }, (_, at) => at + Number(isMonth));
+  const numbers = Array.from({ length: isMonth ? 12 : 7 }, (_, at) => at + 1);
   return numbers.filter((number) =>
     formats.some((format) => {
       const part = format.formatToParts(sampleOf(field, number)).find(({ type }) => type === field);
@@ -54,7 +54,7 @@ function formatOf(locale: string, options: object): Intl.DateTimeFormat {
   return new Intl.DateTimeFormat(locale, { ...options, timeZone: "UTC" });
 }
 
-/** A day in that month, or on that weekday. The year 2023 began on a Sunday. */
+/** A day in that month, or on that weekday. The year 2024 began on a Monday. */
 function sampleOf(field: Field, number: number): number {
-  return field === "month" ? Date.UTC(2023, number - 1, 1) : Date.UTC(2023, 0, 1 + number);
+  return field === "month" ? Date.UTC(2024, number - 1, 1) : Date.UTC(2024, 0, number);
 }

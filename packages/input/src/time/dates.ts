@@ -6,11 +6,10 @@ export interface CalendarDate {
   /** From 1 to 12. */
   readonly month: number;
   readonly day: number;
-  /** From 0 for Sunday to 6, if the text names one. */
+  /** From 1 for Monday to 7, if the text names one. */
   readonly weekday?: number | undefined;
 }
 
-const dayMs = 86_400_000;
 const chineseOrKorean = /(\d{4}) ?[年년] ?(\d\d?) ?[月월] ?(\d\d?) ?[日일]/;
 
 /**
@@ -41,27 +40,16 @@ export function datesOf(given: string, nowMs: number | undefined): readonly Cale
 export function faultOfDate(date: CalendarDate): string | undefined {
   const { year, month, day, weekday } = date;
   if (month < 1 || month > 12) return `there is no month ${month}`;
-  const days = new Date(Date.UTC(year, month, 0)).getUTCDate();
+  const days = new Temporal.PlainYearMonth(year, month).daysInMonth;
   if (day < 1 || day > days)
     return `${englishName("month", month)} ${year} has the days 1 to ${days}`;
-  const actual = new Date(midnightOf(date)).getUTCDay();
-  if (weekday === undefined || weekday === actual) return undefined;
-  const daysOff = ((weekday - actual + 10) % 7) - 3;
-  const nearest = isoDate({ ...date, day: day + daysOff });
+  const plain = Temporal.PlainDate.from(date);
+  if (weekday === undefined || weekday === plain.dayOfWeek) return undefined;
+  const nearest = plain.add({ days: ((weekday - plain.dayOfWeek + 10) % 7) - 3 });
   return (
-    `${isoDate(date)} is a ${englishName("weekday", actual)}, ` +
-    `and the nearest ${englishName("weekday", weekday)} is ${nearest}`
+    `${plain.toString()} is a ${englishName("weekday", plain.dayOfWeek)}, ` +
+    `and the nearest ${englishName("weekday", weekday)} is ${nearest.toString()}`
   );
-}
-
-/** The start of a date in UTC, in milliseconds since 1970. */
-export function midnightOf({ year, month, day }: CalendarDate): number {
-  return Date.UTC(year, month - 1, day);
-}
-
-/** Formats a date as `2030-01-31`. */
-export function isoDate(date: CalendarDate): string {
-  return new Date(midnightOf(date)).toISOString().slice(0, 10);
 }
 
 function withWeekday(
@@ -83,9 +71,10 @@ function withMonthName(
     if (year !== undefined) return { ...names, year, day };
     if (nowMs === undefined) return [];
     // The date is in the last twelve months. In a zone to the east it may already be tomorrow.
-    const latestMs = nowMs + dayMs;
-    const date = { ...names, year: new Date(latestMs).getUTCFullYear(), day };
-    return midnightOf(date) > latestMs ? { ...date, year: date.year - 1 } : date;
+    const now = Temporal.Instant.fromEpochMilliseconds(nowMs).toZonedDateTimeISO("UTC");
+    const latest = now.add({ days: 1 });
+    const isLater = (names.month - latest.month || day - latest.day) > 0;
+    return { ...names, year: latest.year - Number(isLater), day };
   });
 }
 

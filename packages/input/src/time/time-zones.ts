@@ -1,4 +1,4 @@
-import { isKnownZone, type LocalZone } from "./local-zone.ts";
+import { isKnownZone, type LocalZone, processZone } from "./local-zone.ts";
 
 /** What a time says about its zone. With neither field, it is local. */
 export interface WrittenZone {
@@ -22,7 +22,6 @@ interface Meanings {
 }
 
 const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
 
 /**
  * The abbreviations of the IANA database, by their hours ahead of UTC. `Intl` has the rules of all
@@ -71,9 +70,9 @@ export function isAbbreviation(word: string): boolean {
   return abbreviated(word).length > 0;
 }
 
-/** Finds the offset of a time on a wall clock. `wallMs` is that time, read as if it were UTC. */
+/** Finds the offset of a time on a wall clock. */
 export function meaningsOf(
-  wallMs: number,
+  wall: Temporal.PlainDateTime,
   { name, offsetMs }: WrittenZone,
   local: LocalZone,
 ): Meanings {
@@ -82,19 +81,24 @@ export function meaningsOf(
   if (offsetMs === undefined) {
     if (name === undefined && local.doubt !== undefined)
       return { meanings: [], doubt: local.doubt };
-    if (name === undefined || !isAbbreviation(name)) return inZone(wallMs, name ?? local.name);
-    return ofAbbreviation(wallMs, name, local.name);
+    if (name === undefined || !isAbbreviation(name)) return inZone(wall, name ?? local.name);
+    return ofAbbreviation(wall, name, local.name);
   }
   if (Math.abs(offsetMs) > 14 * hourMs)
     return { meanings: [], doubt: "no time zone is more than 14 hours from UTC" };
   const given = { meanings: [{ offsetMs }] };
   if (name === undefined) return given;
-  const named = isAbbreviation(name) ? { meanings: abbreviated(name) } : inZone(wallMs, name);
+  const named = isAbbreviation(name) ? { meanings: abbreviated(name) } : inZone(wall, name);
   if (named.meanings.some((meaning) => meaning.offsetMs === offsetMs)) return given;
   return {
     meanings: [{ offsetMs }, ...named.meanings],
     doubt: `the offset is not that of ${name}`,
   };
+}
+
+/** The milliseconds since 1970 at which a clock with that offset shows `wall`. */
+export function momentOf(wall: Temporal.PlainDateTime, offsetMs: number): number {
+  return wall.toZonedDateTime("UTC").epochMilliseconds - offsetMs;
 }
 
 function abbreviated(word: string): readonly Meaning[] {
@@ -107,11 +111,15 @@ function abbreviated(word: string): readonly Meaning[] {
  * RFC 5322 gives CST, CDT and PST their North American meaning, and scripts on machines there rely
  * on it. It stands only if this machine's own zone agrees.
  */
-function ofAbbreviation(wallMs: number, name: string, localZone: string | undefined): Meanings {
+function ofAbbreviation(
+  wall: Temporal.PlainDateTime,
+  name: string,
+  localZone: string | undefined,
+): Meanings {
   const meanings = abbreviated(name);
   if (meanings.length === 1) return { meanings };
   const american = meanings.filter(({ offsetMs, place }) => {
-    const localName = zoneLabel(localZone, "short", wallMs - offsetMs);
+    const localName = abbreviationAt(localZone, momentOf(wall, offsetMs));
     return place === "North America" && localName === name.toUpperCase();
   });
   if (american.length > 0) return { meanings: american };
@@ -119,35 +127,23 @@ function ofAbbreviation(wallMs: number, name: string, localZone: string | undefi
 }
 
 /** Daylight saving skips an hour in spring, and repeats one in autumn. */
-function inZone(wallMs: number, zone: string | undefined): Meanings {
-  const around = new Set([wallMs - dayMs, wallMs + dayMs].map((ms) => offsetAt(zone, ms)));
-  const choices = [...around].map((offsetMs) => ({ offsetMs }));
-  const fitting = choices.filter(({ offsetMs }) => offsetAt(zone, wallMs - offsetMs) === offsetMs);
-  if (fitting.length === 1) return { meanings: fitting };
-  const change = fitting.length === 0 ? "skip" : "repeat";
+function inZone(wall: Temporal.PlainDateTime, zone: string | undefined): Meanings {
+  const earlier = wall.toZonedDateTime(zone ?? processZone(), { disambiguation: "earlier" });
+  const later = wall.toZonedDateTime(earlier.timeZoneId, { disambiguation: "later" });
+  const meanings = [earlier, later].map((it) => ({ offsetMs: it.offsetNanoseconds / 1e6 }));
+  if (earlier.equals(later)) return { meanings: meanings.slice(1) };
+  const change = wall.equals(earlier) ? "repeat" : "skip";
   const clocks = zone === undefined ? "local clocks" : `clocks in ${zone}`;
-  return { meanings: choices, doubt: `${clocks} ${change} that time` };
+  return { meanings, doubt: `${clocks} ${change} that time` };
 }
 
-/** `Intl` also takes Java's short ids, in which `ART` is Cairo and not Argentina. */
+/** A name without a slash is no place: `ART` may be Cairo or Argentina. */
 function isZoneName(timeZone: string): boolean {
   return timeZone.includes("/") && isKnownZone(timeZone);
 }
 
-/** The process's own zone may have no name, as with `TZ=CST-8`. */
-function offsetAt(zone: string | undefined, ms: number): number {
-  if (zone === undefined) return -new Date(ms).getTimezoneOffset() * 60_000;
-  const [, sign, hours = 0, minutes = 0] =
-    /([+-])(\d\d):(\d\d)/.exec(zoneLabel(zone, "longOffset", ms)) ?? [];
-  return (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
-}
-
-/** What `Intl` calls a zone at a moment: `CST`, or `GMT-06:00`. */
-function zoneLabel(
-  timeZone: string | undefined,
-  timeZoneName: "short" | "longOffset",
-  ms: number,
-): string {
-  const parts = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName }).formatToParts(ms);
-  return parts.find(({ type }) => type === "timeZoneName")?.value ?? "";
+/** What `Intl` calls a zone at a moment, such as `CST`. */
+function abbreviationAt(timeZone: string | undefined, ms: number): string | undefined {
+  const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "short" });
+  return format.formatToParts(ms).find(({ type }) => type === "timeZoneName")?.value;
 }

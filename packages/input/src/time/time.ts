@@ -1,7 +1,7 @@
 import { millisecondsOf } from "../text/duration.ts";
-import { type CalendarDate, datesOf, faultOfDate, isoDate, midnightOf } from "./dates.ts";
-import { zoneOfVariable } from "./local-zone.ts";
-import { type Meaning, meaningsOf, type WrittenZone } from "./time-zones.ts";
+import { datesOf, faultOfDate } from "./dates.ts";
+import { offsetText, zoneOfVariable } from "./local-zone.ts";
+import { type Meaning, meaningsOf, momentOf, type WrittenZone } from "./time-zones.ts";
 import { splitTime } from "./written-time.ts";
 
 /** What completes a time that does not say everything itself. */
@@ -70,35 +70,30 @@ function calendarTime(text: string, { nowMs, zone }: TimeContext): TimeReading {
   const [first] = named;
   if (first === undefined) return {};
   const possible = named.filter((date) => faultOfDate(date) === undefined);
-  const dates = [...new Map(possible.map((date) => [isoDate(date), date])).values()];
+  const dates = [...new Set(possible.map((date) => Temporal.PlainDate.from(date).toString()))];
   const [date] = dates;
   if (date === undefined) return { fault: faultOfDate(first) ?? "" };
-  if (dates.length > 1)
-    return { fault: `the date is ambiguous: write ${dates.map(isoDate).join(" or ")}` };
+  if (dates.length > 1) return { fault: `the date is ambiguous: write ${dates.join(" or ")}` };
   const { clock = 0 } = written;
   if (typeof clock === "string") return { fault: clock };
-  return momentIn(date, clock, /^\d{4}-\d\d-\d\d$/.test(text) ? { name: "UTC" } : written, zone);
+  const wall = Temporal.PlainDateTime.from(date).add({ milliseconds: clock });
+  return momentIn(wall, /^\d{4}-\d\d-\d\d$/.test(text) ? { name: "UTC" } : written, zone);
 }
 
 function momentIn(
-  date: CalendarDate,
-  sinceMidnightMs: number,
+  wall: Temporal.PlainDateTime,
   written: WrittenZone,
   localZone: string | undefined,
 ): TimeReading {
-  const wallMs = midnightOf(date) + sinceMidnightMs;
   const local = zoneOfVariable(localZone ?? process.env["TZ"]);
-  const { meanings, doubt } = meaningsOf(wallMs, written, local);
+  const { meanings, doubt } = meaningsOf(wall, written, local);
   const [only] = meanings;
-  if (doubt === undefined && only !== undefined) return { ms: wallMs - only.offsetMs };
-  const choices = meanings.map((meaning) => choiceOf(wallMs, meaning)).join(" or ");
+  if (doubt === undefined && only !== undefined) return { ms: momentOf(wall, only.offsetMs) };
+  const choices = meanings.map((meaning) => choiceOf(wall, meaning)).join(" or ");
   return { fault: choices === "" ? `${doubt}` : `${doubt}: write ${choices}` };
 }
 
 /** Spells a meaning in ISO 8601, so that it can be pasted. */
-function choiceOf(wallMs: number, { offsetMs, place }: Meaning): string {
-  const wall = new Date(wallMs).toISOString().replace(/(?:\.000)?Z$/, "");
-  const offset =
-    (offsetMs < 0 ? "-" : "+") + new Date(Math.abs(offsetMs)).toISOString().slice(11, 16);
-  return `${wall}${offset}${place === undefined ? "" : ` (${place})`}`;
+function choiceOf(wall: Temporal.PlainDateTime, { offsetMs, place }: Meaning): string {
+  return `${wall.toString()}${offsetText(offsetMs)}${place === undefined ? "" : ` (${place})`}`;
 }
