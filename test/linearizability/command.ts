@@ -1,8 +1,9 @@
 import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 
-import { decodedLines, EncodingError } from "@meridian/input";
+import { decodeText, EncodingError } from "@meridian/input";
 
 import { parseExact } from "./exact-json.ts";
 import { type HistoryEvent, HistoryError } from "./history.ts";
@@ -148,15 +149,8 @@ const exitCodes = { linearizable: 0, unknown: 2, violated: 1 } as const;
 async function read(file: string, stdin: Readable): Promise<ReturnType<HistoryLines["finish"]>> {
   const input = file === "-" ? stdin : createReadStream(file);
   const lines = new HistoryLines();
-  // A stream error ends the iteration silently, so propagate it explicitly.
-  const failed = new Promise<never>((_, reject) => {
-    input.once("error", reject);
-  });
-  const all = (async () => {
-    for await (const line of decodedLines(input)) lines.add(line);
-    return lines.finish();
-  })();
-  return await Promise.race([all, failed]);
+  for (const line of decodeText(await buffer(input)).split(/\r?\n/)) lines.add(line);
+  return lines.finish();
 }
 
 /** Infers the model from the operation names in a history. */

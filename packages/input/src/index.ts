@@ -26,7 +26,7 @@ export { isBlank } from "./text/blank.ts";
 export { capForms, capOf, type CapUnit } from "./text/cap.ts";
 export { counted } from "./text/counted.ts";
 export { durationForm, durationText, limitText, millisecondsOf } from "./text/duration.ts";
-export { decodedLines, decodeText, EncodingError } from "./text/encoding.ts";
+export { decodeText, EncodingError } from "./text/encoding.ts";
 export { integerOf } from "./text/integer.ts";
 export { parseJson } from "./text/json.ts";
 export { listOf } from "./text/list.ts";

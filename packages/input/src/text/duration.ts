@@ -1,38 +1,29 @@
-import { integerOf } from "./integer.ts";
+import parseDuration from "parse-duration";
 
-/** Milliseconds per supported time unit. */
-const units: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
+import { integerOf } from "./integer.ts";
 
 /** Example durations for error messages. */
 export const durationForm = "1500 (milliseconds), 5s, 10m or 1h";
 
 /** Formats a duration limit, rounded down to its largest unit: `24d`. */
 export function limitText(ms: number): string {
-  const [unit, size] = Object.entries(units).findLast(([, each]) => ms >= each) ?? ["ms", 1];
-  return `${Math.floor(ms / size)}${unit}`;
+  const amountOf = (unit: string): number => Math.floor(parseDuration(`${ms}ms`, unit) ?? 0);
+  const unit = ["d", "h", "m", "s"].find((it) => amountOf(it) > 0) ?? "ms";
+  return `${amountOf(unit)}${unit}`;
 }
 
-/** Matches one number and its unit in a duration such as `2h30m`, `5 s` or `10 minutes`. */
-const part =
-  /(\d+(?:\.\d+)?) ?(ms|sec(?:ond)?s?|s|min(?:ute)?s?|m|hours?|h|days?|d)(?:\s+|(?=\d)|$)/gy;
+/**
+ * Matches a duration such as `2h30m`, `5 s` or `10 minutes`. The parser guesses at anything else:
+ * it reads `1,5s` as 15 seconds and `1M` as a minute, and skips unknown words.
+ */
+const form = /^(?:\d+(?:\.\d+)? ?(?:ms|sec(?:ond)?s?|s|min(?:ute)?s?|m|hours?|h|days?|d)\s*)+$/;
 
 /** Parses a duration to milliseconds. Returns undefined unless the result is an integer. */
 export function millisecondsOf(text: string): number | undefined {
   const time = text.trim();
-  const parts = [...time.matchAll(part)];
-  const isWhole = parts.length > 0 && parts.map(([each]) => each).join("") === time;
-  const sum = parts.reduce((ms, [, number, unit = ""]) => {
-    return ms + Number(number) * (units[unit === "ms" ? unit : unit.charAt(0)] ?? Number.NaN);
-  }, 0);
-  if (!isWhole) return integerOf(time);
+  if (!form.test(time)) return integerOf(time);
   // Round off floating-point error: 1.001 * 1000 is slightly less than 1001.
-  const ms = Number(sum.toFixed(6));
+  const ms = Number(parseDuration(time)?.toFixed(6));
   return Number.isSafeInteger(ms) ? ms : undefined;
 }
 

@@ -88,16 +88,11 @@ function isKey(json: string, end: number): boolean {
 }
 
 function brokenText(value: unknown): string | undefined {
-  if (typeof value === "string") return isWhole(value) ? undefined : value;
+  if (typeof value === "string") return value.isWellFormed() ? undefined : value;
   if (typeof value !== "object" || value === null) return undefined;
   for (const [key, part] of Object.entries(value)) {
     const broken = brokenText(key) ?? brokenText(part);
     if (broken !== undefined) return broken;
   }
   return undefined;
-}
-
-/** Whether a string has no lone surrogates, and so can be encoded as UTF-8. */
-function isWhole(text: string): boolean {
-  return !/\p{Surrogate}/u.test(text);
 }
