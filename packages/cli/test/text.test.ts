@@ -33,7 +33,6 @@ test("UTF-8 and UTF-16 are read, whichever mark stands in front", () => {
   expect(decodeText(Buffer.from(`\u{feff}${text}`))).toBe(text);
   for (const order of ["le", "be"] as const) {
     expect(decodeText(utf16(text, order, true))).toBe(text);
-    expect(decodeText(utf16("node: a\n", order, false))).toBe("node: a\n");
   }
   expect(decodeText(Buffer.of())).toBe("");
   expect(decodeText(Buffer.from("one \u{feff} within"))).toBe("one \u{feff} within");
@@ -43,6 +42,9 @@ test.each([
   ["windows-1252", Buffer.from("node: a\ndata: M\u{fc}ller\n", "latin1"), /0xFC at line 2/, 2, 8],
   ["the end of a letter missing", Buffer.from("a\n\nü").subarray(0, -1), /0xC3 at line 3/, 3, 1],
   ["UTF-8 of half a letter", Buffer.of(0x61, 0xed, 0xa0, 0x80), /0xED at line 1/, 1, 2],
+  ["the last byte of three missing", Buffer.of(0x61, 0xef, 0xbf), /0xEF at line 1/, 1, 2],
+  ["UTF-16LE without a mark", utf16("node: a\n", "le", false), /without a byte order mark/, 1, 2],
+  ["UTF-16BE without a mark", utf16("node: a\n", "be", false), /without a byte order mark/, 1, 1],
   ["UTF-32", Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /UTF-32/, 1, 1],
   ["UTF-16 with half a byte pair", Buffer.of(0xff, 0xfe, 0x61), /UTF-16/, 1, 1],
 ])("%s is refused at its place", (_, bytes, message, row, column) => {
@@ -133,4 +135,12 @@ test("a new version is a number for scripts, and says what it is on a terminal",
   const written = { path: "/hello", stat: { version: 0 } } as Written;
   expect(versionText(written, false)).toBe("0\n");
   expect(versionText(written, true)).toBe("/hello version 0\n");
+});
+
+test("a table aligns its columns by their width on a terminal", () => {
+  const rows = [
+    ["東京", 1],
+    ["e\u0301", 2],
+  ];
+  expect(table(["NAME", "N"], rows)).toBe("NAME  N\n東京  1\ne\u0301     2\n");
 });

@@ -1,3 +1,4 @@
+import { wrapAnsi } from "fast-wrap-ansi";
 import { serviceNames, type SystemName, systemTitles } from "../system.ts";
 import { caveatsOf } from "./caveats.ts";
 import { cellsOf, columnsOf, figure } from "./figure.ts";
@@ -125,13 +126,7 @@ export function originOf({
 
 /** Wraps text at spaces to at most `columnsMax` columns. */
 export function wrapped(parts: readonly string[]): string {
-  const lines: string[] = [];
-  for (const word of parts.join(" ").split(" ")) {
-    const line = lines.at(-1);
-    if (line === undefined || line.length + 1 + word.length > columnsMax) lines.push(word);
-    else lines[lines.length - 1] = `${line} ${word}`;
-  }
-  return lines.join("\n");
+  return wrapAnsi(parts.join(" "), columnsMax);
 }
 
 /** Renders a table, padding each column to its widest cell as formatters do. */

@@ -1,5 +1,5 @@
+import { styleText } from "node:util";
 import type { DevEvent, LocalBackend } from "@meridian/devnet";
-import colors from "picocolors";
 
 import { table } from "../output/table.ts";
 
@@ -17,9 +17,9 @@ export function backendRows({ backends, missingBackends, doors }: Ready): readon
   const heads = ["backend", "native address", "door address", "path of /app"];
   const [head = "", ...lines] = table(heads, rows).trimEnd().split("\n");
   return [
-    ...(rows.length === 0 ? [] : [colors.bold(head), ...lines].map((line) => `  ${line}`)),
+    ...(rows.length === 0 ? [] : [styleText("bold", head), ...lines].map((line) => `  ${line}`)),
     ...missingBackends.map(({ region, system, installation }) => {
-      return colors.yellow(`  ${region} has no ${system}; install it with: ${installation}`);
+      return styleText("yellow", `  ${region} has no ${system}; install it with: ${installation}`);
     }),
   ];
 }

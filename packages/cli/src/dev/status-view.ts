@@ -1,6 +1,6 @@
+import { styleText } from "node:util";
 import type { NodeState } from "@meridian/devnet";
 import { type IInspectResponse, isKnownAge } from "@meridian/wire";
-import colors from "picocolors";
 import { padded } from "../output/table.ts";
 
 import { ports } from "./welcome.ts";
@@ -27,12 +27,12 @@ export function statusView(
     return rowOf(name, own);
   };
   return [
-    ...(down.length > 0 ? [colors.red(`down: ${short(down)}`)] : []),
-    ...(cuts.length > 0 ? [colors.red(`cut: ${short(cuts)}`)] : []),
-    ...(alone.length > 0 ? [colors.red(`cut off: ${short(alone)}`)] : []),
-    colors.bold(padded(head, widths)),
+    ...(down.length > 0 ? [styleText("red", `down: ${short(down)}`)] : []),
+    ...(cuts.length > 0 ? [styleText("red", `cut: ${short(cuts)}`)] : []),
+    ...(alone.length > 0 ? [styleText("red", `cut off: ${short(alone)}`)] : []),
+    styleText("bold", padded(head, widths)),
     ...regions.map(rowBy("region")),
-    ...(groups.length > 0 ? [colors.bold("GROUP"), ...groups.map(rowBy("memberOf"))] : []),
+    ...(groups.length > 0 ? [styleText("bold", "GROUP"), ...groups.map(rowBy("memberOf"))] : []),
   ];
 }
 
@@ -60,7 +60,7 @@ function rowOf(name: string, all: readonly NodeState[]): string {
     ],
     widths,
   );
-  return up === all.length ? line : colors.red(line);
+  return up === all.length ? line : styleText("red", line);
 }
 
 function ageOf(ms: number): string {

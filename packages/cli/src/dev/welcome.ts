@@ -1,9 +1,9 @@
 import { relative, resolve } from "node:path";
+import { styleText } from "node:util";
 
 import type { DevEvent } from "@meridian/devnet";
 import { parseAddress } from "@meridian/input";
 import type { TierName } from "@meridian/server/topology";
-import colors from "picocolors";
 
 import { commandCertificates } from "../connection/certificates.ts";
 import { backendCommands, backendRows } from "./backend-lines.ts";
@@ -16,25 +16,26 @@ type Ready = Extract<DevEvent, { event: "ready" }>;
  */
 export function welcome(ready: Ready, hasView: boolean): string {
   const { control, dashboard, topology, wan } = ready;
-  const { bold, dim, yellow } = colors;
   const isSecure = commandCertificates() !== undefined;
   const security = isSecure ? "with TLS" : "without TLS or access control";
   const source = hasView ? "; --wan none turns it off." : `: ${wan.source}`;
   const seconds = (ready.elapsedMs / 1000).toFixed(1);
   const backends = backendRows(ready);
   return [
-    `${bold(`Meridian is ready after ${seconds} s`)} on 127.0.0.1, ${security}.`,
-    ...(wan.emulated ? [yellow(`WAN latency between regions is EMULATED${source}`)] : []),
+    `${styleText("bold", `Meridian is ready after ${seconds} s`)} on 127.0.0.1, ${security}.`,
+    ...(wan.emulated
+      ? [styleText("yellow", `WAN latency between regions is EMULATED${source}`)]
+      : []),
     ...(hasView
       ? []
-      : ["", ...endpointRows(ready), ...strictRows(ready), dim(`control ${control}`)]),
-    ...(isDefault(topology) ? [dim(`topology ${topology}`)] : []),
+      : ["", ...endpointRows(ready), ...strictRows(ready), styleText("dim", `control ${control}`)]),
+    ...(isDefault(topology) ? [styleText("dim", `topology ${topology}`)] : []),
     ...backends,
     // With both the live view and the backends shown, there is no room for this line.
     ...(hasView && backends.length > 0 ? [] : [hasView ? strictRanges(ready) : ""]),
-    ...invitation(dashboard).map((line) => bold(line)),
+    ...invitation(dashboard).map((line) => styleText("bold", line)),
     ...suggestions(ready),
-    dim("Ctrl-C stops everything; the data is kept for the next start."),
+    styleText("dim", "Ctrl-C stops everything; the data is kept for the next start."),
     ...(hasView ? [""] : []),
   ].join("\n");
 }
@@ -57,7 +58,7 @@ function endpointRows({ endpoints, doors }: Ready): readonly string[] {
   const tiers = [endpoints.global, endpoints.regional, endpoints.edge];
   const regions = [...new Set(tiers.flatMap((places) => Object.keys(places)))];
   return [
-    colors.bold(row(["region", "global", "regional", "edge", "zookeeper", "etcd"])),
+    styleText("bold", row(["region", "global", "regional", "edge", "zookeeper", "etcd"])),
     ...regions.map((region) =>
       row([
         region,
@@ -75,7 +76,7 @@ function strictRows({ strictDoors }: Ready): readonly string[] {
   });
   if (rows.length === 0) return [];
   const title = "Doors with a strict root share the same data and survive the loss of a region:";
-  return ["", title, colors.bold(row(["region", "zookeeper", "etcd"])), ...rows, ""];
+  return ["", title, styleText("bold", row(["region", "zookeeper", "etcd"])), ...rows, ""];
 }
 
 /**
@@ -119,34 +120,42 @@ function suggestions({
   backends,
   groups,
 }: Ready): readonly string[] {
-  const { cyan, dim } = colors;
   // In a checkout run through an npm script, the command is available only through npm.
   const command = process.env["npm_lifecycle_event"] === undefined ? "meridian" : "npx meridian";
   const isSmall = Object.keys(endpoints.global).length === 0;
   const lines = isSmall
     ? ["put /hello world", "get /hello", "status"]
     : ["status", "set /global/flags/dark-mode on --create --region us-west"];
-  const choice = isDefault(topology) ? [] : [`  ${cyan(`export MERIDIAN_TOPOLOGY=${topology}`)}`];
+  const choice = isDefault(topology)
+    ? []
+    : [`  ${styleText("cyan", `export MERIDIAN_TOPOLOGY=${topology}`)}`];
   if (backends.length > 0) {
-    return [...choice, ...backendCommands(backends, command).map((line) => `  ${cyan(line)}`)];
+    return [
+      ...choice,
+      ...backendCommands(backends, command).map((line) => `  ${styleText("cyan", line)}`),
+    ];
   }
   if (groups !== undefined) {
     const write = `put ${groups["europe"]}/hello world --region eu-central`;
     const steps = ["zone ls", "chaos kill eu-west", write, "chaos restart eu-west"];
-    return [...choice, ...steps.map((line) => `  ${cyan(`${command} ${line}`)}`)];
+    return [...choice, ...steps.map((line) => `  ${styleText("cyan", `${command} ${line}`)}`)];
   }
   return [
     ...choice,
-    ...lines.map((line) => `  ${cyan(`${command} ${line}`)}`),
+    ...lines.map((line) => `  ${styleText("cyan", `${command} ${line}`)}`),
     ...(isSmall
       ? []
-      : [`  ${cyan(`${command} chaos partition apac`)}  ${dim(`(undo: ${command} chaos heal)`)}`]),
+      : [
+          `  ${styleText("cyan", `${command} chaos partition apac`)}  ${styleText("dim", `(undo: ${command} chaos heal)`)}`,
+        ]),
     ...Object.values(doors)
       .slice(0, 1)
       .flatMap(({ etcd, zookeeper }) => [
-        `  ${cyan(`etcdctl --endpoints ${etcd}${shown(tls)} put /hello world`)}`,
+        `  ${styleText("cyan", `etcdctl --endpoints ${etcd}${shown(tls)} put /hello world`)}`,
         // With TLS, zkCli.sh would need Java keystores.
-        ...(tls === undefined ? [`  ${cyan(`zkCli.sh -server ${zookeeper} ls /`)}`] : []),
+        ...(tls === undefined
+          ? [`  ${styleText("cyan", `zkCli.sh -server ${zookeeper} ls /`)}`]
+          : []),
       ]),
   ];
 }

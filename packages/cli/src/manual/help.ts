@@ -2,7 +2,6 @@ import { fileURLToPath } from "node:url";
 
 import { nearest } from "@meridian/input";
 import type { Command } from "commander";
-import colors from "picocolors";
 
 import { usageError } from "../failure/command-error.ts";
 import { terminalWidth } from "../output/fitting-table.ts";
@@ -37,7 +36,7 @@ export async function help(program: Command, words: readonly string[]): Promise<
   const page = pageNamed(name, manual, program);
   const text = terminalText(markdownOf(manual, page, anchor), {
     width,
-    hasColors: terminalWidth() !== undefined && colors.isColorSupported,
+    hasColors: terminalWidth() !== undefined && process.stdout.hasColors(),
     follow: (target) => manual.follow(page, target),
   });
   await showInPager(text);

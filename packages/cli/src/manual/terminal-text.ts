@@ -1,7 +1,10 @@
-import { stripVTControlCharacters } from "node:util";
+import { styleText } from "node:util";
 
+import stringWidth from "fast-string-width";
+import { wrapAnsi } from "fast-wrap-ansi";
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
-import picocolors from "picocolors";
+
+import { padded } from "../output/table.ts";
 
 /** How a page is laid out. */
 export interface Layout {
@@ -24,14 +27,12 @@ export function terminalText(markdown: string, layout: Layout): string {
 /** Lays out one page, and numbers its links. */
 class Typesetter {
   readonly #layout: Layout;
-  readonly #colors: ReturnType<typeof picocolors.createColors>;
   /** The numbers of the current section's links, by what they lead to. */
   readonly #links = new Map<string, number>();
   #linkCount = 0;
 
   constructor(layout: Layout) {
     this.#layout = layout;
-    this.#colors = picocolors.createColors(layout.hasColors);
   }
 
   page(tokens: readonly Token[]): string {
@@ -45,7 +46,7 @@ class Typesetter {
   #takeLinks(): string {
     const lines = [...this.#links].map(([place, number]) => `  [${number}] ${place}`);
     this.#links.clear();
-    return lines.map((line) => this.#colors.dim(line)).join("\n");
+    return lines.map((line) => this.#styled("dim", line)).join("\n");
   }
 
   #blocks(tokens: readonly Token[], width: number, gap: string): string {
@@ -65,9 +66,9 @@ class Typesetter {
   }
 
   #heading({ tokens, depth }: Tokens.Heading, width: number): string {
-    const title = wrapped(this.#styled(tokens, this.#colors.bold), width);
+    const title = wrapped(this.#styled("bold", this.#spans(tokens)), width);
     const rule = ["=", "-"][depth - 1] ?? ".";
-    return `${title}\n${rule.repeat(Math.min(lengthOf(title), width))}`;
+    return `${title}\n${rule.repeat(Math.min(stringWidth(title), width))}`;
   }
 
   #list({ items, ordered, start, loose }: Tokens.List, width: number): string {
@@ -82,19 +83,16 @@ class Typesetter {
 
   /** A table that is too wide becomes one paragraph for each row, with a line for each column. */
   #table({ header, rows }: Tokens.Table, width: number): string {
-    const { bold } = this.#colors;
-    const head = header.map(({ tokens }) => this.#styled(tokens, bold));
+    const head = header.map(({ tokens }) => this.#styled("bold", this.#spans(tokens)));
     const body = rows.map((row) => row.map(({ tokens }) => this.#spans(tokens)));
     const widths = head.map((_, at) => {
-      return Math.max(...[head, ...body].map((row) => lengthOf(row[at] ?? "")));
+      return Math.max(...[head, ...body].map((row) => stringWidth(row[at] ?? "")));
     });
     if (widths.reduce((sum, each) => sum + each + 2, -2) > width) {
       return body.map((row) => record(head, row, width)).join("\n\n");
     }
-    const lines = [head, widths.map((each) => "-".repeat(each)), ...body].map((row) => {
-      return row.map((cell, at) => padded(cell, widths[at] ?? 0)).join("  ");
-    });
-    return lines.map((line) => line.trimEnd()).join("\n");
+    const rule = widths.map((each) => "-".repeat(each));
+    return [head, rule, ...body].map((row) => padded(row, widths)).join("\n");
   }
 
   #spans(tokens: readonly Token[]): string {
@@ -102,9 +100,8 @@ class Typesetter {
   }
 
   #span(token: MarkedToken): string {
-    const { bold, italic } = this.#colors;
-    if (token.type === "strong") return this.#styled(token.tokens, bold);
-    if (token.type === "em") return this.#styled(token.tokens, italic);
+    if (token.type === "strong") return this.#styled("bold", this.#spans(token.tokens));
+    if (token.type === "em") return this.#styled("italic", this.#spans(token.tokens));
     if (token.type === "codespan") return `\`${token.text}\``;
     if (token.type === "link") return this.#spans(token.tokens) + this.#link(token.href);
     if (token.type === "image") return this.#picture(token.text, token.href);
@@ -114,8 +111,9 @@ class Typesetter {
   }
 
   /** Styles each word by itself, so that no style spans a line break. */
-  #styled(tokens: readonly Token[], style: (text: string) => string): string {
-    return this.#spans(tokens).replaceAll(/\S+/g, (word) => style(word));
+  #styled(style: "bold" | "italic" | "dim", text: string): string {
+    if (!this.#layout.hasColors) return text;
+    return text.replaceAll(/\S+/g, (word) => styleText(style, word, { validateStream: false }));
   }
 
   #html(text: string): string {
@@ -134,7 +132,7 @@ class Typesetter {
       this.#linkCount += 1;
       this.#links.set(place, this.#linkCount);
     }
-    return this.#colors.dim(`[${this.#links.get(place)}]`);
+    return this.#styled("dim", `[${this.#links.get(place)}]`);
   }
 }
 
@@ -148,13 +146,7 @@ function record(head: readonly string[], row: readonly string[], width: number):
 }
 
 function wrapped(text: string, width: number): string {
-  const lines: string[] = [];
-  for (const word of text.match(/[^ \n]+/g) ?? []) {
-    const last = lines.at(-1);
-    if (last === undefined || lengthOf(last) + 1 + lengthOf(word) > width) lines.push(word);
-    else lines[lines.length - 1] = `${last} ${word}`;
-  }
-  return lines.join("\n");
+  return wrapAnsi(text.replaceAll(/[ \n]+/g, " "), width);
 }
 
 function joined(parts: readonly string[], gap: string): string {
@@ -163,12 +155,4 @@ function joined(parts: readonly string[], gap: string): string {
 
 function indented(text: string, indent: string): string {
   return text.replaceAll(/^(?=.)/gm, indent);
-}
-
-function padded(text: string, width: number): string {
-  return text + " ".repeat(width - lengthOf(text));
-}
-
-function lengthOf(text: string): number {
-  return stripVTControlCharacters(text).length;
 }

@@ -1,4 +1,5 @@
 import { visible } from "@meridian/input";
+import stringWidth from "fast-string-width";
 
 import { table } from "./table.ts";
 
@@ -48,7 +49,7 @@ export function terminalWidth(
 
 function widthOf<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): number {
   const widths = columns.map(({ head, cell }) => {
-    return Math.max(head.length, ...rows.map((row) => visible(String(cell(row))).length));
+    return Math.max(head.length, ...rows.map((row) => stringWidth(visible(String(cell(row))))));
   });
   return widths.reduce((sum, each) => sum + each, 2 * (columns.length - 1));
 }

@@ -1,4 +1,5 @@
 import { visible } from "@meridian/input";
+import stringWidth from "fast-string-width";
 
 /** Renders a heading and its list, or nothing if the list is empty. */
 export function section(
@@ -10,13 +11,16 @@ export function section(
   return `${title}:\n${items.map((item) => wrapped(`- ${item}`, width, "  ")).join("")}`;
 }
 
-/** Breaks a sentence between words into lines of `width`. Without a width, it stays one line. */
+/**
+ * Breaks a sentence between words into lines of `width`. Without a width, it stays one line.
+ * `wrapAnsi` would normalize the Unicode of a path in the sentence, and so name another znode.
+ */
 export function wrapped(text: string, width: number | undefined, indent: string = ""): string {
   const lines: string[] = [];
   for (const word of visible(text).split(" ")) {
     const last = lines.at(-1);
     if (last === undefined) lines.push(word);
-    else if (last.length + 1 + word.length > (width ?? Infinity)) lines.push(indent + word);
+    else if (stringWidth(`${last} ${word}`) > (width ?? Infinity)) lines.push(indent + word);
     else lines[lines.length - 1] = `${last} ${word}`;
   }
   return `${lines.join("\n")}\n`;
