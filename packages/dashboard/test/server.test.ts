@@ -136,6 +136,28 @@ test("the admin API answers as JSON, to JSON only", async () => {
   });
 });
 
+test("a body of unknown length is read, up to the same limit", async () => {
+  const post = (text: string) => {
+    const body = new Blob([text]).stream();
+    const headers = { "content-type": "application/json" };
+    const options = { method: "POST", headers, body, duplex: "half" };
+    return fetch(`${dashboard.url}v1/us-west-1/Events`, options);
+  };
+  const answer: unknown = await (await post('{"limit":3}')).json();
+  expect(answer).toMatchObject({ called: { request: { limit: 3 } } });
+  expect((await post(" ".repeat(70_000))).status).toBe(413);
+});
+
+test.each(["", "api/stream", "api/none", "none"])(
+  "/%s has the protective headers",
+  async (path) => {
+    const { headers, body } = await fetch(dashboard.url + path);
+    await body?.cancel();
+    expect(headers.get("content-security-policy")).toContain("frame-ancestors 'none'");
+    expect(headers.get("x-content-type-options")).toBe("nosniff");
+  },
+);
+
 test("an idle connection has no timeout", async () => {
   const { headers } = await fetch(dashboard.url);
   expect([headers.get("connection"), headers.get("keep-alive")]).toEqual(["keep-alive", null]);

@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 /** A gzipped static file and its content type. */
 export interface Asset {
   readonly type: string;
-  readonly gzipped: Buffer;
+  readonly gzipped: Buffer<ArrayBuffer>;
 }
 
 const types: Readonly<Record<string, string>> = {

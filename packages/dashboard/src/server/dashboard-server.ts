@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { Login } from "./login.ts";
 import type { Platform } from "./platform.ts";
-import { Routes } from "./routes.ts";
+import { listenerOf } from "./routes.ts";
 import { type TokenAccess, TokenVisits } from "./token-visits.ts";
 import { VisitorApi, type VisitRules } from "./visit.ts";
 
@@ -55,10 +55,8 @@ export async function serveDashboard(options: DashboardOptions): Promise<Dashboa
   const access = options.login?.tokens;
   const tokens = access && new TokenVisits(access, options, onFault);
   const login = options.login && new Login(own, tokens);
-  const routes = new Routes([host, ...hosts], own, login);
-  const server = serverOf(options.tls, (request, response) => {
-    routes.answer(request, response).catch(onFault);
-  });
+  const listener = listenerOf({ hosts: [host, ...hosts], own, login, onFault });
+  const server = serverOf(options.tls, listener);
   // A proxy's pool loses the request that crosses the close of an idle connection.
   server.keepAliveTimeout = 0;
   options.guard?.(server);

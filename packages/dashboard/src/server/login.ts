@@ -1,6 +1,7 @@
-import type { IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
-import { type Exchange, HttpRefusal, readBody, requireMethod } from "./exchange.ts";
+import { generateCookie } from "hono/cookie";
+import { parse } from "hono/utils/cookie";
+import { type Exchange, HttpRefusal, readBody } from "./exchange.ts";
 import { digestOf, newSecret } from "./secret.ts";
 import type { TokenVisit, TokenVisits } from "./token-visits.ts";
 import type { VisitorApi } from "./visit.ts";
@@ -40,10 +41,10 @@ export class Login {
    * Returns the visit of a request's bearer token or cookie, or undefined if it has neither.
    * @throws {HttpRefusal} 401 for a wrong secret or token; 503 if a token cannot be checked.
    */
-  async visitOf(request: IncomingMessage): Promise<VisitorApi | undefined> {
-    const [, bearer] = /^bearer +(.+)$/i.exec(request.headers.authorization ?? "") ?? [];
+  async visitOf(exchange: Exchange): Promise<VisitorApi | undefined> {
+    const [, bearer] = /^bearer +(.+)$/i.exec(exchange.req.header("authorization") ?? "") ?? [];
     if (bearer !== undefined) return (await this.#admit(bearer)).visit;
-    const cookie = cookieOf(request);
+    const cookie = cookieOf(exchange);
     if (digestOf(cookie) === digestOf(this.#own.cookie)) return this.#own.visit;
     const token = this.#tokens?.tokenOf(cookie);
     return token === undefined ? undefined : (await this.#admit(token)).visit;
@@ -54,7 +55,7 @@ export class Login {
    * in browser histories and logs.
    * @throws {HttpRefusal} 401 for a wrong secret.
    */
-  enterByAddress(exchange: Exchange, secret: string): void {
+  enterByAddress(exchange: Exchange, secret: string): Response {
     if (!this.#isSecret(secret) && !this.#passcodes.delete(digestOf(secret))) {
       throw new HttpRefusal(
         401,
@@ -62,24 +63,22 @@ export class Login {
           "use the one printed when the dashboard last started",
       );
     }
-    redirectHome(exchange, this.#own.cookie);
+    return redirectHome(exchange, this.#own.cookie);
   }
 
   /**
    * Exchanges the secret or token in the login form for a cookie.
    * @throws {HttpRefusal} the same errors as `visitOf`.
    */
-  async enterByForm(exchange: Exchange): Promise<void> {
-    requireMethod(exchange, "POST");
-    const token = new URLSearchParams(await readBody(exchange.request)).get("token") ?? "";
-    redirectHome(exchange, (await this.#admit(token.trim())).cookie);
+  async enterByForm(exchange: Exchange): Promise<Response> {
+    const token = new URLSearchParams(await readBody(exchange)).get("token") ?? "";
+    return redirectHome(exchange, (await this.#admit(token.trim())).cookie);
   }
 
   /** Deletes a browser's cookie. For a token login, this ends the visit in all browsers. */
-  leave(exchange: Exchange): void {
-    requireMethod(exchange, "POST");
-    this.#tokens?.end(cookieOf(exchange.request));
-    redirectHome(exchange, undefined);
+  leave(exchange: Exchange): Response {
+    this.#tokens?.end(cookieOf(exchange));
+    return redirectHome(exchange, undefined);
   }
 
   async #admit(given: string): Promise<TokenVisit> {
@@ -99,23 +98,24 @@ export class Login {
 }
 
 /** Browsers share cookies between the ports of a host, so the cookie name includes the port. */
-function cookieName({ socket }: IncomingMessage): string {
-  return `meridian-dashboard-${socket.localPort}`;
+function cookieName({ env }: Exchange): string {
+  return `meridian-dashboard-${env.incoming.socket.localPort}`;
 }
 
-function cookieOf(request: IncomingMessage): string {
-  const start = `${cookieName(request)}=`;
-  const cookies = (request.headers.cookie ?? "").split(/; */);
-  return cookies.find((cookie) => cookie.startsWith(start))?.slice(start.length) ?? "";
+function cookieOf(exchange: Exchange): string {
+  const name = cookieName(exchange);
+  return parse(exchange.req.header("cookie") ?? "", name)[name] ?? "";
 }
 
 /** Sets or deletes the cookie, and redirects the browser to the page. */
-function redirectHome({ request, response }: Exchange, cookie: string | undefined): void {
-  const isEncrypted =
-    request.socket instanceof TLSSocket || request.headers["x-forwarded-proto"] === "https";
-  // With "Strict", a link from another site would open the page without its cookie.
-  const parts = [`${cookieName(request)}=${cookie ?? ""}`, "Path=/", "HttpOnly", "SameSite=Lax"];
-  if (isEncrypted) parts.push("Secure");
-  if (cookie === undefined) parts.push("Max-Age=0");
-  response.writeHead(303, { location: "/", "set-cookie": parts.join("; ") }).end();
+function redirectHome(exchange: Exchange, value: string | undefined): Response {
+  const { env, req } = exchange;
+  const cookie = generateCookie(cookieName(exchange), value ?? "", {
+    httpOnly: true,
+    // With "Strict", a link from another site would open the page without its cookie.
+    sameSite: "Lax",
+    secure: env.incoming.socket instanceof TLSSocket || req.header("x-forwarded-proto") === "https",
+    ...(value === undefined && { maxAge: 0 }),
+  });
+  return exchange.body(null, 303, { location: "/", "set-cookie": cookie });
 }

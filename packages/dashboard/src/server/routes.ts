@@ -1,6 +1,8 @@
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { RequestListener } from "node:http";
+import { getRequestListener, RequestError } from "@hono/node-server";
+import { Hono, type MiddlewareHandler } from "hono";
 import { Assets } from "./assets.ts";
-import { type Exchange, HttpRefusal, requireMethod, sendJson } from "./exchange.ts";
+import { type Exchange, HttpRefusal, type NodeEnv, only } from "./exchange.ts";
 import { loginPage } from "./login-page.ts";
 import type { Login } from "./login.ts";
 import { requireHost, requireOwnOrigin } from "./origin.ts";
@@ -26,97 +28,111 @@ const headers = {
   "x-content-type-options": "nosniff",
 };
 
+/** What the routes serve, and to whom. */
+export interface Site {
+  /** The host names at which the page is served. */
+  readonly hosts: readonly string[];
+  /** The visit of every request, if there is no `login`. */
+  readonly own: VisitorApi;
+  readonly login: Login | undefined;
+  /** Called for an internal error, which the caller sees as status 500. */
+  readonly onFault: (error: unknown) => void;
+}
+
 /** Checks the host, origin and login of each request, and passes it to its visit. */
-export class Routes {
-  readonly #assets = new Assets();
-  readonly #hosts: readonly string[];
-  readonly #own: VisitorApi;
-  readonly #login: Login | undefined;
-
-  /** Without `login`, every request belongs to the `own` visit. */
-  constructor(hosts: readonly string[], own: VisitorApi, login: Login | undefined) {
-    this.#hosts = hosts;
-    this.#own = own;
-    this.#login = login;
-  }
-
-  /** Handles a request. Rejects only on an internal error, after responding with 500. */
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+export function listenerOf(site: Site): RequestListener {
+  const { hosts, login, onFault } = site;
+  const assets = new Assets();
+  const app = new Hono<NodeEnv>();
+  app.use((exchange, next) => {
+    requireHost(exchange.env.incoming.headers, hosts);
+    return next();
+  });
+  app.route("/", apiRoutes(site));
+  if (login !== undefined) app.route("/", loginRoutes(login));
+  // Static files contain no platform data, so they need no login.
+  app.use(only("GET"));
+  app.get("/", (exchange) => sendAsset(exchange, assets, "index.html"));
+  app.get("/assets/:name{.+}", (it) => sendAsset(it, assets, it.req.param("name")));
+  app.notFound((exchange) => exchange.json({ error: "page not found" }, 404));
+  app.onError((error, exchange) => {
+    const body = { error: error.message };
+    if (error instanceof HttpRefusal) return exchange.json(body, error.status, error.headers);
+    // A caller that disconnects in the middle of its request is not a server error.
+    if (!exchange.env.incoming.readableAborted) onFault(error);
+    return exchange.json(body, 500);
+  });
+  const listener = getRequestListener(app.fetch, {
+    // The process also runs code that expects Node's own `Request` and `Response`.
+    overrideGlobalObjects: false,
+    errorHandler: (error) => {
+      if (!(error instanceof RequestError)) throw error;
+      return Response.json({ error: "the address is malformed" }, { status: 400 });
+    },
+  });
+  return (request, response) => {
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    try {
-      requireHost(request.headers, this.#hosts);
-      const address = `http://page${request.url}`;
-      if (!URL.canParse(address)) throw new HttpRefusal(400, "the address is malformed");
-      await this.#route({ request, response, url: new URL(address) });
-    } catch (error) {
-      if (error instanceof HttpRefusal) {
-        announce(response, error);
-        return sendJson(response, error.status, { error: error.message });
-      }
-      // A caller that disconnects in the middle of its request is not a server error.
-      if (request.readableAborted) return;
-      if (response.headersSent) response.end();
-      else sendJson(response, 500, { error: (error as Error).message });
-      throw error;
-    }
-  }
+    listener(request, response).catch(onFault);
+  };
+}
 
-  async #route(exchange: Exchange): Promise<void> {
-    const { request, url } = exchange;
-    const path = url.pathname;
-    const login = this.#login;
-    if (/^\/(?:api|v1)\//.test(path)) {
-      requireOwnOrigin(request.headers);
-      const visit = login === undefined ? this.#own : await login.visitOf(request);
-      if (visit !== undefined) return await visit.answer(exchange);
+interface VisitEnv extends NodeEnv {
+  Variables: { visit: VisitorApi };
+}
+
+const ownOrigin: MiddlewareHandler<NodeEnv> = (exchange, next) => {
+  requireOwnOrigin(exchange.env.incoming.headers);
+  return next();
+};
+
+/** Serves `/api` and `/v1` from the caller's visit. */
+function apiRoutes({ own, login }: Site): Hono<VisitEnv> {
+  const admit: MiddlewareHandler<VisitEnv> = async (exchange, next) => {
+    const visit = login === undefined ? own : await login.visitOf(exchange);
+    if (visit === undefined) {
       const remedy = "open the printed address, or send `authorization: Bearer` with its secret";
       throw new HttpRefusal(401, `the dashboard requires a login: ${remedy}`);
     }
-    if (login !== undefined && ["/", "/login", "/logout"].includes(path)) {
-      return await this.#enter(exchange, login).catch((error: unknown) => {
-        if (!(error instanceof HttpRefusal)) throw error;
-        sendLoginPage(exchange, login, error);
-      });
-    }
-    this.#sendAsset(exchange, path === "/" ? "index.html" : path.replace(/^\/assets\//, ""));
-  }
-
-  /** Serves the login and logout URLs. */
-  async #enter(exchange: Exchange, login: Login): Promise<void> {
-    const { request, url } = exchange;
-    if (url.pathname !== "/") {
-      requireOwnOrigin(request.headers);
-      return url.pathname === "/login" ? await login.enterByForm(exchange) : login.leave(exchange);
-    }
-    requireMethod(exchange, "GET");
-    const secret = url.searchParams.get("secret");
-    if (secret !== null) return login.enterByAddress(exchange, secret);
-    if ((await login.visitOf(request)) === undefined) return sendLoginPage(exchange, login);
-    this.#sendAsset(exchange, "index.html");
-  }
-
-  /** Sends a static file. Static files contain no platform data, so they need no login. */
-  #sendAsset(exchange: Exchange, name: string): void {
-    requireMethod(exchange, "GET");
-    const asset = this.#assets.get(name);
-    if (asset === undefined) throw new HttpRefusal(404, "page not found");
-    exchange.response.writeHead(200, { "content-type": asset.type, "content-encoding": "gzip" });
-    exchange.response.end(asset.gzipped);
-  }
+    exchange.set("visit", visit);
+    await next();
+  };
+  return new Hono<VisitEnv>()
+    .use("/v1/*", ownOrigin, admit)
+    .all("/v1/*", (it) => it.var.visit.call(it))
+    .use("/api/*", ownOrigin, admit)
+    .all("/api/actions", only("POST"), (it) => it.var.visit.act(it))
+    .use("/api/*", only("GET"))
+    .get("/api/stream", (it) => it.var.visit.stream(it))
+    .get("/api/effect", (it) => it.var.visit.tellEffect(it))
+    .get("/api/offers", (it) => it.var.visit.sendOffers(it))
+    .get("/api/history", (it) => it.var.visit.sendHistory(it))
+    .get("/api/map", (it) => it.var.visit.sendMap(it))
+    .get("/api/view", (it) => it.var.visit.sendView(it))
+    .get("/api/*", (it) => it.var.visit.ask(it));
 }
 
-function sendLoginPage({ response }: Exchange, login: Login, refusal?: HttpRefusal): void {
-  const { status = 401, headers: more = {} } = refusal ?? {};
-  announce(response, { status, headers: more });
-  response.writeHead(status, { "content-type": "text/html; charset=utf-8" });
-  response.end(loginPage(login.takesTokens, refusal?.message));
+/** Serves the login and the logout, and guards the page. A refusal shows the login form. */
+function loginRoutes(login: Login): Hono<NodeEnv> {
+  const app = new Hono<NodeEnv>();
+  app.all("/login", ownOrigin, only("POST"), (it) => login.enterByForm(it));
+  app.all("/logout", ownOrigin, only("POST"), (it) => login.leave(it));
+  app.all("/", only("GET"), async (exchange, next) => {
+    const secret = exchange.req.query("secret");
+    if (secret !== undefined) return login.enterByAddress(exchange, secret);
+    if ((await login.visitOf(exchange)) !== undefined) return await next();
+    const page = loginPage(login.takesTokens, undefined);
+    return exchange.html(page, 401, { "www-authenticate": "Bearer" });
+  });
+  return app.onError((error, exchange) => {
+    if (!(error instanceof HttpRefusal)) throw error;
+    const page = loginPage(login.takesTokens, error.message);
+    return exchange.html(page, error.status, error.headers);
+  });
 }
 
-/** Sets the response headers that a refusal requires. */
-function announce(
-  response: ServerResponse,
-  refusal: Pick<HttpRefusal, "status" | "headers">,
-): void {
-  if (refusal.status === 401) response.setHeader("www-authenticate", "Bearer");
-  for (const [name, value] of Object.entries(refusal.headers)) response.setHeader(name, value);
+function sendAsset(exchange: Exchange, assets: Assets, name: string): Response {
+  const asset = assets.get(name);
+  if (asset === undefined) throw new HttpRefusal(404, "page not found");
+  const { type, gzipped } = asset;
+  return exchange.body(gzipped, 200, { "content-type": type, "content-encoding": "gzip" });
 }

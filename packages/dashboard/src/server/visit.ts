@@ -1,6 +1,7 @@
 import type { ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
-import { type Exchange, HttpRefusal, readJson, requireMethod, sendJson } from "./exchange.ts";
+import { RESPONSE_ALREADY_SENT } from "@hono/node-server/utils/response";
+import { type Exchange, HttpRefusal, readJson, requireMethod } from "./exchange.ts";
 import { historyMs, samplePeriodMs } from "./history.ts";
 import { FleetPoller } from "./observer.ts";
 import type { Action, Platform } from "./platform.ts";
@@ -69,34 +70,26 @@ export class VisitorApi {
     void this.#observer.look();
   }
 
-  /** @throws {HttpRefusal} for a request that is malformed or not allowed. */
-  async answer(exchange: Exchange): Promise<void> {
-    const { response, url } = exchange;
-    const { pathname: path, searchParams } = url;
-    if (path.startsWith("/v1/")) return await this.#call(exchange);
-    if (path === "/api/actions") return await this.#act(exchange);
-    requireMethod(exchange, "GET");
-    if (path === "/api/stream") return this.#stream(response);
-    if (path === "/api/effect") return this.#tellEffect(searchParams, response);
-    if (path === "/api/offers") {
-      await reply(response, this.#offers(searchParams));
-      return;
-    }
-    if (path === "/api/history") return this.#sendHistory(searchParams, response);
-    if (path === "/api/map") {
-      const regions = (this.#observer.view?.regions ?? []).map(({ name }) => name);
-      return sendGzipped(response, worldMap(regions));
-    }
-    if (path === "/api/view") {
-      await this.#look();
-      response.writeHead(200, { "content-type": "application/json" });
-      return void response.end(this.#last);
-    }
+  /** Responds with the fleet's present state. */
+  async sendView(exchange: Exchange): Promise<Response> {
+    await this.#look();
+    return exchange.body(this.#last ?? "", 200, { "content-type": "application/json" });
+  }
+
+  /** Responds with the map of the world and the regions' places on it. */
+  sendMap(exchange: Exchange): Response {
+    const regions = (this.#observer.view?.regions ?? []).map(({ name }) => name);
+    return sendGzipped(exchange, worldMap(regions));
+  }
+
+  /** Answers one of the platform's questions: `/api/ask/NAME`. */
+  async ask(exchange: Exchange): Promise<Response> {
+    const { path, url } = exchange.req;
     const { questions = {} } = this.#platform;
     const name = path.replace(/^\/api\/ask\//, "");
     const question = Object.hasOwn(questions, name) ? questions[name] : undefined;
     if (question === undefined) throw new HttpRefusal(404, `${path} does not exist`);
-    await reply(response, question(searchParams));
+    return await reply(exchange, question(new URL(url).searchParams));
   }
 
   /** Ends the streams of open pages, and releases the platform. */
@@ -110,9 +103,10 @@ export class VisitorApi {
     await this.#platform.close?.();
   }
 
-  #stream(response: ServerResponse): void {
+  /** Streams the views. It writes to Node's response, which shows whether a page keeps up. */
+  stream({ env: { outgoing: response } }: Exchange): Response {
     // The page may have closed during the token check, in which case no "close" event follows.
-    if (response.destroyed) return;
+    if (response.destroyed) return RESPONSE_ALREADY_SENT;
     if (this.#watchers.size >= watchersMax) {
       throw new HttpRefusal(503, `${watchersMax} pages are already open; close one`);
     }
@@ -132,6 +126,7 @@ export class VisitorApi {
     if (this.#last !== undefined) response.write(`data: ${this.#last}\n\n`);
     this.#timer ??= setInterval(() => void this.#look(), periodMs);
     void this.#look();
+    return RESPONSE_ALREADY_SENT;
   }
 
   get #isChecked(): boolean {
@@ -164,88 +159,93 @@ export class VisitorApi {
   }
 
   /** Lists the actions that apply to a region or session now. */
-  async #offers(about: URLSearchParams): Promise<object> {
+  sendOffers(exchange: Exchange): Promise<Response> {
+    return reply(exchange, this.#offers(exchange));
+  }
+
+  async #offers({ req }: Exchange): Promise<object> {
     const { view } = this.#observer;
     if (view === undefined) return { actions: [] };
-    const target = about.get("target") ?? "";
-    const actions = this.#actions.filter(({ on }) => on === about.get("on"));
+    const target = req.query("target") ?? "";
+    const actions = this.#actions.filter(({ on }) => on === req.query("on"));
     const applies = await Promise.all(
       actions.map(async ({ appliesTo }) => (await appliesTo?.(target, view)) ?? true),
     );
     return { actions: actions.filter((_, index) => applies[index]).map(describe) };
   }
 
-  #sendHistory(about: URLSearchParams, response: ServerResponse): void {
-    const spanMs = Number(about.get("spanMs") ?? historyMs);
+  /** Responds with the charts of a store, a region, a node or the fleet. */
+  sendHistory(exchange: Exchange): Response {
+    const { req } = exchange;
+    const spanMs = Number(req.query("spanMs") ?? historyMs);
     if (!(spanMs > 0 && spanMs <= historyMs)) {
       throw new HttpRefusal(400, `spanMs must be a number above 0 and at most ${historyMs}`);
     }
-    const store = about.get("store");
-    if (store !== null) return sendGzipped(response, this.#observer.chartStore(store, spanMs));
-    const region = about.get("region") ?? undefined;
-    const node = about.get("node") ?? undefined;
-    sendGzipped(response, this.#observer.chart({ region, node }, spanMs));
+    const store = req.query("store");
+    if (store !== undefined) return sendGzipped(exchange, this.#observer.chartStore(store, spanMs));
+    const region = req.query("region");
+    const node = req.query("node");
+    return sendGzipped(exchange, this.#observer.chart({ region, node }, spanMs));
   }
 
   /** Responds with a description of an action's effect. */
-  #tellEffect(about: URLSearchParams, response: ServerResponse): void {
+  tellEffect(exchange: Exchange): Response {
+    const { req } = exchange;
     const { view } = this.#observer;
-    const action = this.#actionNamed(about.get("name"));
+    const action = this.#actionNamed(req.query("name"));
     if (action === undefined || view === undefined) {
       throw new HttpRefusal(404, "unknown action, or no node has responded yet");
     }
-    sendJson(response, 200, { effect: action.effect(about.get("target") ?? "", view) });
+    return exchange.json({ effect: action.effect(req.query("target") ?? "", view) });
   }
 
   /** Handles the JSON gateway of the admin API: `/v1/NODE/METHOD`. */
-  async #call(exchange: Exchange): Promise<void> {
-    const { request, response, url } = exchange;
-    const [, , node = "", method = ""] = url.pathname.split("/").map(decodeSegment);
+  async call(exchange: Exchange): Promise<Response> {
+    const { req } = exchange;
+    const [, , node = "", method = ""] = new URL(req.url).pathname.split("/").map(decodeSegment);
     const { gateway } = this.#platform;
     if (gateway === undefined)
       throw new HttpRefusal(404, "this dashboard does not serve the admin API");
     const changes = gateway.changes(method);
     requireMethod(exchange, ...(changes ? ["POST"] : ["GET", "HEAD", "POST"]));
-    const isPost = request.method === "POST";
-    if (isPost && request.headers["content-type"]?.startsWith("application/json") !== true) {
+    const isPost = req.method === "POST";
+    if (isPost && req.header("content-type")?.startsWith("application/json") !== true) {
       throw new HttpRefusal(415, "send JSON, with content-type: application/json");
     }
-    const call = { node, method, request: isPost ? await readJson(request) : {} };
-    if (!changes) {
-      await reply(response, gateway.call(call));
-      return;
-    }
-    await this.#change(exchange, { action: method, target: node }, () => gateway.call(call));
+    const call = { node, method, request: isPost ? await readJson(exchange) : {} };
+    if (!changes) return await reply(exchange, gateway.call(call));
+    return await this.#change(exchange, { action: method, target: node }, () => gateway.call(call));
   }
 
-  async #act(exchange: Exchange): Promise<void> {
-    requireMethod(exchange, "POST");
-    const { name, target }: { name?: unknown; target?: unknown } = await readJson(exchange.request);
+  /** Runs an action of the page. */
+  async act(exchange: Exchange): Promise<Response> {
+    const { name, target }: { name?: unknown; target?: unknown } = await readJson(exchange);
     const action = this.#actionNamed(name);
     if (action === undefined || typeof target !== "string") {
       throw new HttpRefusal(400, "expected the name of an action and its target");
     }
-    await this.#change(exchange, { action: action.name, target }, async () => {
+    const response = await this.#change(exchange, { action: action.name, target }, async () => {
       await action.run(target);
       return { done: true };
     });
     void this.#look();
+    return response;
   }
 
   /** Applies a change and reports it. Every change goes through this method. */
   async #change(
-    { request, response }: Exchange,
+    exchange: Exchange,
     what: Pick<Change, "action" | "target">,
     run: () => Promise<object>,
-  ): Promise<void> {
-    const change = { ...what, login: this.#login, from: request.socket.remoteAddress ?? "" };
+  ): Promise<Response> {
+    const from = exchange.env.incoming.socket.remoteAddress ?? "";
+    const change = { ...what, login: this.#login, from };
     if (this.#rules.isReadOnly === true) {
       const error = "the dashboard is read-only";
       this.#rules.onChange?.({ ...change, error });
       throw new HttpRefusal(403, error);
     }
-    const error = await reply(response, run());
-    this.#rules.onChange?.({ ...change, error });
+    return await reply(exchange, run(), (error) => this.#rules.onChange?.({ ...change, error }));
   }
 }
 
@@ -253,9 +253,9 @@ function describe({ name, on, label, isDestructive = false }: Action): object {
   return { name, on, label, isDestructive };
 }
 
-function sendGzipped(response: ServerResponse, value: object): void {
-  response.writeHead(200, { "content-type": "application/json", "content-encoding": "gzip" });
-  response.end(gzipSync(JSON.stringify(value)));
+function sendGzipped(exchange: Exchange, value: object): Response {
+  const headers = { "content-type": "application/json", "content-encoding": "gzip" };
+  return exchange.body(gzipSync(JSON.stringify(value)), 200, headers);
 }
 
 function decodeSegment(segment: string): string {
@@ -266,17 +266,20 @@ function decodeSegment(segment: string): string {
   }
 }
 
-/** Sends the result as JSON, or the error with status 409. Resolves with the error's message. */
+/** Sends the result as JSON, or the error with status 409. `onOutcome` gets the error's message. */
 async function reply(
-  response: ServerResponse,
+  exchange: Exchange,
   answer: Promise<object>,
-): Promise<string | undefined> {
+  onOutcome?: (error: string | undefined) => void,
+): Promise<Response> {
+  let result: object;
   try {
-    sendJson(response, 200, await answer);
-    return undefined;
+    result = await answer;
   } catch (error) {
     const { message, code } = error as { readonly message: string; readonly code?: string };
-    sendJson(response, 409, { error: message, ...(code === undefined ? {} : { code }) });
-    return message;
+    onOutcome?.(message);
+    return exchange.json({ error: message, code }, 409);
   }
+  onOutcome?.(undefined);
+  return exchange.json(result);
 }
