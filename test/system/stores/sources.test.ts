@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import { contentOfSnapshot } from "@meridian/backup";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -149,10 +149,11 @@ test("a packed or piped snapshot has the same content, and leaves no file", asyn
   const gzipped = gzipSync(readFileSync(file("open.db")));
   writeFileSync(file("gzipped"), gzipped);
   run("tar", "-cf", "a.tar", "saved");
+  writeFileSync(file("a.tar.zst"), zstdCompressSync(readFileSync(file("a.tar"))));
   run("tar", "-czf", "a.tgz", "saved");
   run("python3", "-m", "zipfile", "-c", "a.zip", "saved");
   const plain = await keysIn("open.db");
-  for (const name of ["open.db", "gzipped", "a.tar", "a.tgz", "a.zip"]) {
+  for (const name of ["open.db", "gzipped", "a.tar", "a.tgz", "a.tar.zst", "a.zip"]) {
     const bytes = readFileSync(file(name));
     expect(await keysIn(name)).toEqual(plain);
     expect(await keysIn("-", bytes)).toEqual(plain);

@@ -1,5 +1,5 @@
 import { pipeline, Readable, type Writable } from "node:stream";
-import { createGunzip } from "node:zlib";
+import { createGunzip, createZstdDecompress } from "node:zlib";
 import { InputError } from "@meridian/input";
 import type { OpenFile } from "./open-file.ts";
 
@@ -18,7 +18,7 @@ export type Packing = {
 } & (
   | { readonly content: (file: OpenFile) => AsyncIterable<Uint8Array> }
   | { readonly members: (file: OpenFile) => AsyncIterable<Member> }
-  /** The command that writes the content to stdout. Node 20 has no decoder for these formats. */
+  /** The command that writes the content to stdout. Node has no decoder for these formats. */
   | { readonly tool: string }
 );
 
@@ -26,7 +26,7 @@ const packings: readonly Packing[] = [
   { name: "tar", mark: "7573746172", markOffset: 257, members: tarMembers },
   { name: "gzip", mark: "1f8b", content: (file) => fed(createGunzip(), file) },
   { name: "zip", mark: "504b0304", members: zipMembers },
-  { name: "zstd", mark: "28b52ffd", tool: "zstd -dc" },
+  { name: "zstd", mark: "28b52ffd", content: (file) => fed(createZstdDecompress(), file) },
   { name: "xz", mark: "fd377a585a00", tool: "xz -dc" },
   { name: "bzip2", mark: "425a68", tool: "bzip2 -dc" },
   { name: "lz4", mark: "04224d18", tool: "lz4 -dc" },
