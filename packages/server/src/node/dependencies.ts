@@ -16,7 +16,6 @@ import { GrowthWatch } from "../observability/growth.ts";
 import type { Log } from "../observability/log.ts";
 import { openTraces } from "../observability/traces.ts";
 import { backendsOf } from "./backends.ts";
-import type { Disposers } from "./disposers.ts";
 
 /** The resources that a node opens once and keeps across all incarnations of its cluster. */
 export interface Dependencies {
@@ -46,7 +45,7 @@ export interface Dependencies {
 export async function openDependencies(
   config: NodeConfig,
   baseLog: Log,
-  disposers: Disposers,
+  disposers: AsyncDisposableStack,
 ): Promise<Dependencies> {
   const journal = openJournal(config, baseLog);
   disposers.defer(() => journal.settled());

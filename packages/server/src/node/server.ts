@@ -39,7 +39,6 @@ import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/proc
 import { StoreReporter, withStoreReports } from "../observability/store-reporter.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
-import type { Disposers } from "./disposers.ts";
 import { checkSoleVoter } from "./earlier-history.ts";
 import { PlatformIdentity } from "./platform-identity.ts";
 import { followSecurityTables } from "./security-tables.ts";
@@ -65,31 +64,32 @@ const readyPollMs = 100;
 /** Interval at which the alarms of the process are checked. */
 const alarmsPollMs = 1_000;
 
-/** Opens a node's storage, starts its tier and then its listeners. `disposers` closes them all. */
+/** Opens a node's storage, starts its tier and then its listeners. `opened` closes them all. */
 export async function startServer(
   config: NodeConfig,
   incarnation: number,
   dependencies: Omit<TierContext, "meter" | "channels">,
-  disposers: Disposers,
+  opened: AsyncDisposableStack,
 ): Promise<Server> {
   const { log, tls, tokens, journal, onRefusal, growth } = dependencies;
   const identity = { cluster: clusterOf(config), node: config.node, incarnation };
   const data = config.data === undefined ? undefined : await openData(config, identity, log);
-  disposers.defer(() => data?.storage.close());
-  const stop = disposers.checkpoint();
+  opened.defer(() => data?.storage.close());
+  const disposers = opened.use(new AsyncDisposableStack());
+  const stop = () => release(disposers);
   await dependencies.audit.begin(identity.cluster);
   const meter = new OperationMeter(() => systemClock.nowMs());
   const channels = new Channels(tls);
-  const closeChannels = disposers.defer(() => channels.close());
+  const closeChannels = deferOnce(disposers, () => channels.close());
   if (data !== undefined) await checkSoleVoter(config, data.storage, channels.to);
   const context = { ...dependencies, meter, channels };
   const tier = data === undefined ? startEdge(config, context) : startMember(config, data, context);
-  const stopTier = disposers.defer(() => tier.stop());
+  const stopTier = deferOnce(disposers, () => tier.stop());
   const { member, pipeline } = tier;
   const platformId = (channels.platformId = identityOf(tier));
   if (member !== undefined) new PlatformIdentity(member, config, channels.to).watch();
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
-  const stopEvents = disposers.defer(() => events.stop());
+  const stopEvents = deferOnce(disposers, () => events.stop());
 
   const doors = new Doors(config);
   const hasData = config.role !== "witness";
@@ -138,6 +138,28 @@ export async function startServer(
   return { storage: data?.storage, stop, isReady, leaderTerm, retire };
 }
 
+/** Runs all disposers, even if some fail, and then rejects with the first failure. */
+export async function release(disposers: AsyncDisposableStack): Promise<void> {
+  try {
+    await disposers.disposeAsync();
+  } catch (error) {
+    // The error that stands for several failures names none of them in its message.
+    let first = error;
+    while (first instanceof SuppressedError) first = first.suppressed;
+    throw first;
+  }
+}
+
+/** Adds a disposer. Calling the returned function runs it early; it never runs twice. */
+function deferOnce(
+  disposers: AsyncDisposableStack,
+  dispose: () => void | Promise<void>,
+): () => Promise<void> {
+  const own = disposers.use(new AsyncDisposableStack());
+  own.defer(dispose);
+  return () => own.disposeAsync();
+}
+
 /** The lead moves at once, but callers are served until a last snapshot is complete. */
 async function retireMember(
   member: GroupMember,
@@ -170,7 +192,7 @@ function watchProcess(
     readonly uses: StoreUses;
     readonly reporter: StoreReporter | undefined;
   },
-  disposers: Disposers,
+  disposers: AsyncDisposableStack,
 ): (services: Services) => Services {
   const crowding = new ProcessAlarm("connections", config, outlets);
   const dns = new ProcessAlarm("dns", config, outlets);
@@ -212,7 +234,7 @@ function servicesOf(
     readonly events: ReturnType<typeof watchEvents>;
     readonly debugLog: DebugLog;
   },
-  disposers: Disposers,
+  disposers: AsyncDisposableStack,
   measured: () => MeasuredNode,
 ): Services {
   const { channels, doors, meter, growth, journal, events, audit } = context;

@@ -8,9 +8,8 @@ import { logCrashes } from "../observability/crash-log.ts";
 import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import { openDependencies } from "./dependencies.ts";
-import { Disposers } from "./disposers.ts";
 import { incarnationOfOthers, laterIncarnation } from "./other-members.ts";
-import { startServer } from "./server.ts";
+import { release, startServer } from "./server.ts";
 
 /** A running node, which serves until it is closed. */
 export interface RunningNode {
@@ -47,12 +46,12 @@ export interface StartOptions {
  * @throws {StorageError | ListenError | InputError}
  */
 export async function startNode(config: NodeConfig, options: StartOptions): Promise<RunningNode> {
-  const disposers = new Disposers();
+  const disposers = new AsyncDisposableStack();
   try {
     return await start(withMachineWildcards(config), options, disposers);
   } catch (error) {
     // The operator needs the cause of the failed start, not a cleanup error.
-    await disposers.dispose().catch(() => {});
+    await disposers.disposeAsync().catch(() => {});
     throw error;
   }
 }
@@ -60,14 +59,11 @@ export async function startNode(config: NodeConfig, options: StartOptions): Prom
 async function start(
   config: NodeConfig,
   options: StartOptions,
-  disposers: Disposers,
+  disposers: AsyncDisposableStack,
 ): Promise<RunningNode> {
   loopDelay(); // The first call starts the measurement.
   disposers.defer(logCrashes(options.log));
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {});
   let isClosed = false;
   let restarts = Promise.resolve();
@@ -80,16 +76,13 @@ async function start(
   const onDiverged = (incarnation: number) => restartSoon(incarnation, (it) => it.close());
 
   const dependencies = await openDependencies(config, options.log, disposers);
-  let onSuperseded = (): void => {};
-  const superseded = new Promise<void>((resolve) => {
-    onSuperseded = resolve;
-  });
+  const { promise: superseded, resolve: onSuperseded } = Promise.withResolvers<void>();
   const context = { ...dependencies, fail, onIncarnation, onDiverged, onSuperseded };
   const joined = async () =>
     options.incarnation ?? (await incarnationOfOthers(config, options.log));
   const first = config.data === undefined ? 0 : await storedIncarnation(config, joined);
-  const closeServer = disposers.checkpoint();
-  let server = await startServer(config, first, context, disposers);
+  let opened = disposers.use(new AsyncDisposableStack());
+  let server = await startServer(config, first, context, opened);
 
   async function restart(
     incarnation: number,
@@ -98,8 +91,9 @@ async function start(
     if (isClosed || server.storage === undefined) return;
     await server.stop();
     await move(server.storage);
-    await closeServer();
-    if (!isClosed) server = await startServer(config, incarnation, context, disposers);
+    await release(opened);
+    opened = disposers.use(new AsyncDisposableStack());
+    if (!isClosed) server = await startServer(config, incarnation, context, opened);
   }
 
   const isBlank = (): boolean =>
@@ -121,7 +115,7 @@ async function start(
     async close() {
       isClosed = true;
       await restarts;
-      await disposers.dispose();
+      await release(disposers);
     },
   };
 }
