@@ -1,44 +1,31 @@
-/** Maximum number of code units per `String.fromCharCode` call. */
-const runMax = 4_096;
+// A byte order mark is data like any other, so that all members read the same text.
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const encoder = new TextEncoder();
 
-/** Decodes UTF-8, or returns "" if it is invalid. Uses only ECMAScript built-ins. */
+/** Decodes UTF-8, or returns "" if it is invalid. */
 export function utf8Text(bytes: Uint8Array): string {
-  // Fast path for ASCII, the common case.
-  if (bytes.every((byte) => byte < 0x80)) return latin1Text(bytes);
-  let encoded = "";
-  for (const byte of bytes) encoded += `%${byte.toString(16).padStart(2, "0")}`;
   try {
-    return decodeURIComponent(encoded);
+    return decoder.decode(bytes);
   } catch {
     return "";
   }
 }
 
-/** Encodes a string as UTF-8. The string must have no unpaired surrogates. */
+/**
+ * Encodes a string as UTF-8.
+ * @throws {URIError} for an unpaired surrogate, which the encoder would replace.
+ */
 export function utf8Bytes(text: string): Uint8Array {
-  const encoded = /^[\0-\x7f]*$/.test(text) ? text : binaryOf(text);
-  const bytes = new Uint8Array(encoded.length);
-  for (let at = 0; at < bytes.length; at += 1) bytes[at] = encoded.charCodeAt(at);
-  return bytes;
-}
-
-/** Encodes text as UTF-8, in a string with one code unit per byte. */
-function binaryOf(text: string): string {
-  return encodeURIComponent(text).replaceAll(/%(..)/g, (_escape, hex: string) => {
-    return String.fromCharCode(Number.parseInt(hex, 16));
-  });
+  if (!text.isWellFormed()) throw new URIError("the text has an unpaired surrogate");
+  return encoder.encode(text);
 }
 
 /** Decodes bytes to a string with one code unit per byte. */
 export function latin1Text(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += runMax) {
-    text += String.fromCharCode(...bytes.subarray(at, at + runMax));
-  }
-  return text;
+  return Buffer.from(bytes).toString("latin1");
 }
 
 /** Whether two arrays have the same bytes. */
 export function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
+  return Buffer.compare(a, b) === 0;
 }
