@@ -34,9 +34,7 @@ export async function numberAbove(
     const number = /[^/](\d{10})$/.exec(path)?.[1];
     if (number === undefined || ephemeral === true) continue;
     const parent = path.slice(0, path.lastIndexOf("/")) || "/";
-    const numbers = used.get(parent) ?? [];
-    numbers.push(Number(number));
-    used.set(parent, numbers);
+    used.getOrInsert(parent, []).push(Number(number));
   }
   const failures: (readonly [string, string])[] = [];
   for (const [parent, numbers] of used) {

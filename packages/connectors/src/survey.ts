@@ -14,10 +14,8 @@ const pings = 5;
 
 /** Connects to a system, and reads all of it. Writes nothing. */
 export async function surveySystem(system: Backend): Promise<SystemSurvey> {
-  let lose: (error: Error) => void = () => undefined;
-  const lost = new Promise<never>((_, reject) => (lose = reject));
+  const { promise: lost, reject: onLost } = Promise.withResolvers<never>();
   lost.catch(() => undefined);
-  const onLost = (error: Error): void => lose(error);
   const connection = await system.connect({ onChanged: () => undefined, onLost });
   try {
     const found = await Promise.race([lost, look(system, connection)]);

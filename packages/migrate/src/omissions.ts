@@ -104,9 +104,7 @@ function doubtfulLists(nodes: readonly SourceNode[]): readonly Omission[] {
   const byDoubt = new Map<string, string[]>();
   for (const { path, access = [], ephemeral } of nodes) {
     for (const doubt of ephemeral === true ? [] : doubtsAbout(access)) {
-      const paths = byDoubt.get(doubt) ?? [];
-      paths.push(path);
-      byDoubt.set(doubt, paths);
+      byDoubt.getOrInsert(doubt, []).push(path);
     }
   }
   return Array.from(byDoubt, ([doubt, paths]) => {

@@ -39,8 +39,7 @@ export const systemClock: Clock = {
     setImmediate(callback);
   },
   inStep(periodMs, callback) {
-    const beat = beats.get(periodMs) ?? new Beat(periodMs);
-    beats.set(periodMs, beat);
+    const beat = beats.getOrInsertComputed(periodMs, () => new Beat(periodMs));
     return beat.add(callback);
   },
   inTurn: (step) => longWork.add(step),

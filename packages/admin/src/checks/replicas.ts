@@ -7,9 +7,7 @@ export function noteReplicas({ nodes }: FleetStatus, tally: CheckTally): void {
   for (const { node, cluster, role, status } of nodes) {
     if (status === undefined || status.digest === "" || role === "edge") continue;
     const key = `${cluster} ${status.incarnation} ${status.appliedIndex}`;
-    const group = groups.get(key) ?? [];
-    groups.set(key, group);
-    group.push({ node, digest: status.digest });
+    groups.getOrInsert(key, []).push({ node, digest: status.digest });
   }
   for (const [key, members] of groups) {
     if (members.length < 2) continue;

@@ -40,8 +40,7 @@ const slackMs = 15_000;
 export function mergeEvents(seen: readonly SeenEvent[]): readonly FleetEvent[] {
   const chains = new Map<string, Chain[]>();
   for (const event of seen.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    const known = chains.get(event.key) ?? [];
-    chains.set(event.key, known);
+    const known = chains.getOrInsert(event.key, []);
     const last = known.at(-1);
     // Each step in a store's life has a key of its own, and a member that was down reports it late.
     const gapMsMax = event.kind === "store" ? Infinity : slackMs;

@@ -103,13 +103,11 @@ function staleMirrors({ mirrors, clusters }: Parts): readonly Finding[] {
   const bad = mirrors.filter(({ verdict, origin, region }) => {
     return verdict === "bad" && !explained.some(({ name }) => name === origin || name === region);
   });
-  const groups = new Map<string, MirrorHealth[]>();
   const stale = bad.filter(({ isCopying }) => !isCopying);
-  for (const mirror of stale) {
+  const groups = Map.groupBy(stale, (mirror) => {
     const isAmong = stale.some((other) => other !== mirror && other.region === mirror.region);
-    const key = isAmong ? `in ${mirror.region}` : `of ${mirror.origin}`;
-    groups.set(key, [...(groups.get(key) ?? []), mirror]);
-  }
+    return isAmong ? `in ${mirror.region}` : `of ${mirror.origin}`;
+  });
   return [
     ...[...groups.values()].flatMap(staleGroup),
     ...bad.flatMap((it) => (it.isCopying ? findingsOf("copying", it.region, it) : [])),

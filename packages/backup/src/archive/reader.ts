@@ -45,7 +45,7 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   for (const path of paths) {
     const [id = "", name = ""] = path.split("/");
     if (!/^(?:manifest\.json|\d+\.jsonl\.gz)$/.test(name)) continue;
-    files.set(id, [...(files.get(id) ?? []), name]);
+    files.getOrInsert(id, []).push(name);
   }
   const found: Manifest[] = [];
   for (const [id, names] of files) {

@@ -116,7 +116,5 @@ function indexOf({ layout, lacks = [] }: Manifest): Index {
 function byPath<Entry extends { readonly path: string }>(
   entries: readonly Entry[],
 ): ReadonlyMap<string, readonly Entry[]> {
-  const found = new Map<string, Entry[]>();
-  for (const entry of entries) found.set(entry.path, [...(found.get(entry.path) ?? []), entry]);
-  return found;
+  return Map.groupBy(entries, ({ path }) => path);
 }

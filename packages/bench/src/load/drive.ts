@@ -31,10 +31,7 @@ export async function drive(
 ): Promise<LoadResult> {
   const { outstanding, ratePerSecond, warmUpSeconds, seconds } = load;
   const tally = new Tally();
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   const options = { outstandingMax: outstanding };
   const loop =
     ratePerSecond === undefined

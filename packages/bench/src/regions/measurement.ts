@@ -118,8 +118,7 @@ export async function eventDelaysMs(
   const task = { count, isJson, largeBytes };
   // The writer creates the keys when it connects, which must not pass for a change.
   await testbed.run(column, leaderSite, { ...task, kind: "change", count: 0 });
-  let onReady = (): void => {};
-  const ready = new Promise<void>((resolve) => (onReady = resolve));
+  const { promise: ready, resolve: onReady } = Promise.withResolvers<void>();
   const watching = testbed.run(column, from, { ...task, kind: "watch" }, onReady);
   await Promise.race([ready, watching]);
   const changing = testbed.run(column, leaderSite, { ...task, kind: "change" });

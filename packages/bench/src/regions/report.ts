@@ -84,11 +84,11 @@ export function regionCellsOf(
 /** Returns a line for an interruption, and one for each cause of failure with the rows it hit. */
 export function regionCaveatsOf({ rows, columns, interrupted }: RegionReport): readonly string[] {
   const failures = columns.flatMap((column) => {
-    const namesByCause = new Map<string, readonly string[]>();
+    const namesByCause = new Map<string, string[]>();
     for (const { name, cells } of rows) {
       const cell = cells[column];
       if (cell === undefined || !("failure" in cell)) continue;
-      namesByCause.set(cell.failure, [...(namesByCause.get(cell.failure) ?? []), name]);
+      namesByCause.getOrInsert(cell.failure, []).push(name);
     }
     return [...namesByCause].map(
       ([cause, names]) => `${titles[column]} failed in ${names.join(", ")}: ${cause}`,

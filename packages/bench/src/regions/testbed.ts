@@ -131,8 +131,10 @@ export class Testbed implements AsyncDisposable {
   ): Promise<LoadResult> {
     const words = [process.execPath, programPath("regionsLoader")];
     const [command, ...args] = [...this.#network.launcher(site), ...words];
-    const loader = this.#loaders.get(`${owner} ${site}`) ?? new LoaderProcess({ command, args });
-    this.#loaders.set(`${owner} ${site}`, loader);
+    const loader = this.#loaders.getOrInsertComputed(
+      `${owner} ${site}`,
+      () => new LoaderProcess({ command, args }),
+    );
     const loadSeconds = plan.kind === "load" ? plan.load.warmUpSeconds + plan.load.seconds : 0;
     const deadlineMs = graceMs + 1_000 * (plan.kind === "steady" ? plan.seconds : loadSeconds);
     const deadline = AbortSignal.timeout(deadlineMs);

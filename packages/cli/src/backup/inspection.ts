@@ -235,7 +235,7 @@ function momentLines(zones: readonly ZoneMoments[]): string {
         zone.intervals.some(({ fromMs, untilMs, isExact }) => isExact && fromMs < untilMs),
     );
     const text = told.map((line) => `  ${line.text}\n`).join("");
-    names.set(text, [...(names.get(text) ?? []), nameOf(zone)]);
+    names.getOrInsert(text, []).push(nameOf(zone));
   }
   return Array.from(names, ([text, own]) => `${wrapped(own)}\n${text}`).join("");
 }

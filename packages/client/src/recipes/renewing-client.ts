@@ -68,9 +68,10 @@ export class RenewingClient implements RenewingSessions {
   expiringWithin(timeoutMs: number): RenewingClient {
     const roundedMs = Math.max(timeoutMsMin, Math.ceil(timeoutMs / 1_000) * 1_000);
     if (roundedMs >= this.#timeoutMs || this.#isClosed) return this;
-    const client = this.#shorter.get(roundedMs) ?? new RenewingClient(roundedMs, this.#make);
-    this.#shorter.set(roundedMs, client);
-    return client;
+    return this.#shorter.getOrInsertComputed(
+      roundedMs,
+      () => new RenewingClient(roundedMs, this.#make),
+    );
   }
 
   /** Ends all sessions. Returns those that may still own nodes. */

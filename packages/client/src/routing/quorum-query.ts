@@ -111,7 +111,7 @@ function compareLists(votes: readonly Vote[]): {
   const known = new Map<string, INode[]>();
   for (const child of lists.flatMap(({ children }) => children)) {
     if (end === undefined || child.path <= end) {
-      known.set(child.path, [...(known.get(child.path) ?? []), child]);
+      known.getOrInsert(child.path, []).push(child);
     }
   }
   const agreed: INode[] = [];

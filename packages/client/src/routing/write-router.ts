@@ -163,8 +163,10 @@ export class WriteRouter {
     };
     const { path } = asked;
     const onSettled = (): void => void this.#records.marked.coverOwn(owner, path);
-    const queue = this.#provisional.get(owner) ?? new ProvisionalQueue(this.#context, onSettled);
-    this.#provisional.set(owner, queue);
+    const queue = this.#provisional.getOrInsertComputed(
+      owner,
+      () => new ProvisionalQueue(this.#context, onSettled),
+    );
     queue.add({ ...asked, origins: asked.options.origins ?? [owner], resolve, sendHome });
   }
 

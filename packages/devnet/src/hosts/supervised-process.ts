@@ -116,8 +116,8 @@ export class SupervisedProcess implements NodeHost {
     rollOver(this.log);
     const output = openSync(this.log, "a");
     let failure: string | undefined;
-    let onStarted = (): void => {};
-    this.#started = new Promise((resolve) => (onStarted = resolve));
+    const { promise: started, resolve: onStarted } = Promise.withResolvers<void>();
+    this.#started = started;
     const child = launch(output, (reason) => {
       failure = reason ?? failure;
       onStarted();

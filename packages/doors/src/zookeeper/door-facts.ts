@@ -127,9 +127,7 @@ export class DoorFacts {
   /** Watched paths, by session. */
   async watched(pace: Pace): Promise<ReadonlyMap<number, readonly string[]>> {
     const found = new Map<number, Set<string>>();
-    await this.#eachWatch(pace, (id, path) =>
-      found.set(id, (found.get(id) ?? new Set()).add(path)),
-    );
+    await this.#eachWatch(pace, (id, path) => found.getOrInsert(id, new Set()).add(path));
     return new Map([...found].map(([id, paths]) => [id, [...paths]]));
   }
 

@@ -143,8 +143,7 @@ export class Relays {
       letter.isFar = true;
       if (!letter.messages.some((message) => this.#isOwnAppend(message))) continue;
       regions ??= new Map();
-      const stops = regions.get(region) ?? [];
-      regions.set(region, stops);
+      const stops = regions.getOrInsert(region, []);
       stops.push({ to, letter, course: this.#note(to, region, letter.messages) });
     }
     for (const [region, stops] of regions ?? []) this.#arrangeRegion(region, stops, letterTo);

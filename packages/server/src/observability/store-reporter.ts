@@ -203,10 +203,7 @@ export class StoreReporter {
   }
 
   #usesByRoot(): ReadonlyMap<string, readonly StoreUse[]> {
-    const byRoot = new Map<string, readonly StoreUse[]>();
-    for (const use of this.#sources.uses.all())
-      byRoot.set(use.root, [...(byRoot.get(use.root) ?? []), use]);
-    return byRoot;
+    return Map.groupBy(this.#sources.uses.all(), ({ root }) => root);
   }
 }
 

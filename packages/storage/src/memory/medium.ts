@@ -151,9 +151,7 @@ export class MemoryFiles implements Files {
   }
 
   #file(name: string): MemoryFile {
-    const file = this.#files.get(name) ?? new MemoryFile();
-    this.#files.set(name, file);
-    return file;
+    return this.#files.getOrInsertComputed(name, () => new MemoryFile());
   }
 
   #there(name: string): MemoryFile | undefined {

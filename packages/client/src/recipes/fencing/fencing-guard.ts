@@ -64,10 +64,7 @@ export class FencingGuard {
       throw new MeridianError("BAD_ARGUMENTS", `${token} is not a fencing token`);
     }
     const before = this.#turns.get(resource);
-    let end = (): void => undefined;
-    const turn = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: turn, resolve: end } = Promise.withResolvers<void>();
     this.#turns.set(resource, turn);
     try {
       await before;

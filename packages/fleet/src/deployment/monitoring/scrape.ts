@@ -41,9 +41,9 @@ export function scrapePlanOf(fleet: Fleet): ScrapePlan {
   const nodesByGap = new Map<string, string[]>();
   for (const node of fleet.nodes) {
     const target = targetOf(fleet, node);
-    if (typeof target === "string") append(nodesByGap, target, node.name);
+    if (typeof target === "string") nodesByGap.getOrInsert(target, []).push(node.name);
     // A job has a single server name.
-    else append(targetsByJob, target.serverName ? `${job}-${node.name}` : job, target);
+    else targetsByJob.getOrInsert(target.serverName ? `${job}-${node.name}` : job, []).push(target);
   }
   return {
     jobs: [...targetsByJob].map(([name, targets]) => jobOf(name, targets)),
@@ -88,8 +88,4 @@ function jobOf(name: string, targets: readonly Target[]): object {
       },
     })),
   };
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  lists.set(key, [...(lists.get(key) ?? []), item]);
 }
