@@ -39,6 +39,7 @@ import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/proc
 import { StoreReporter, withStoreReports } from "../observability/store-reporter.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
+import { deferOnce, release } from "./disposal.ts";
 import { checkSoleVoter } from "./earlier-history.ts";
 import { PlatformIdentity } from "./platform-identity.ts";
 import { followSecurityTables } from "./security-tables.ts";
@@ -76,7 +77,6 @@ export async function startServer(
   const data = config.data === undefined ? undefined : await openData(config, identity, log);
   opened.defer(() => data?.storage.close());
   const disposers = opened.use(new AsyncDisposableStack());
-  const stop = () => release(disposers);
   await dependencies.audit.begin(identity.cluster);
   const meter = new OperationMeter(() => systemClock.nowMs());
   const channels = new Channels(tls);
@@ -123,7 +123,6 @@ export async function startServer(
   disposers.defer(() => doors.close());
   const links = { security, connectionTo: channels.connectionTo, log, debugLog };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
-
   const metrics = await openMetrics(config, measured);
   disposers.defer(() => metrics.close());
 
@@ -135,29 +134,7 @@ export async function startServer(
     if (member) await retireMember(member, doors, leaving);
   };
   const leaderTerm = () => (member?.leader === undefined ? undefined : member.replica.soft.term);
-  return { storage: data?.storage, stop, isReady, leaderTerm, retire };
-}
-
-/** Runs all disposers, even if some fail, and then rejects with the first failure. */
-export async function release(disposers: AsyncDisposableStack): Promise<void> {
-  try {
-    await disposers.disposeAsync();
-  } catch (error) {
-    // The error that stands for several failures names none of them in its message.
-    let first = error;
-    while (first instanceof SuppressedError) first = first.suppressed;
-    throw first;
-  }
-}
-
-/** Adds a disposer. Calling the returned function runs it early; it never runs twice. */
-function deferOnce(
-  disposers: AsyncDisposableStack,
-  dispose: () => void | Promise<void>,
-): () => Promise<void> {
-  const own = disposers.use(new AsyncDisposableStack());
-  own.defer(dispose);
-  return () => own.disposeAsync();
+  return { storage: data?.storage, stop: () => release(disposers), isReady, leaderTerm, retire };
 }
 
 /** The lead moves at once, but callers are served until a last snapshot is complete. */

@@ -8,8 +8,9 @@ import { logCrashes } from "../observability/crash-log.ts";
 import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import { openDependencies } from "./dependencies.ts";
+import { release } from "./disposal.ts";
 import { incarnationOfOthers, laterIncarnation } from "./other-members.ts";
-import { release, startServer } from "./server.ts";
+import { startServer } from "./server.ts";
 
 /** A running node, which serves until it is closed. */
 export interface RunningNode {
