@@ -43,7 +43,8 @@ export interface Site {
 export function listenerOf(site: Site): RequestListener {
   const { hosts, login, onFault } = site;
   const assets = new Assets();
-  const app = new Hono<NodeEnv>();
+  // By default Hono decodes a path, which gives a route spellings that a proxy's rules may miss.
+  const app = new Hono<NodeEnv>({ getPath: ({ url }) => new URL(url).pathname });
   app.use((exchange, next) => {
     requireHost(exchange.env.incoming.headers, hosts);
     return next();
