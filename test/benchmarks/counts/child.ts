@@ -15,6 +15,7 @@ export const flags: readonly string[] = [
   "--hash-seed=1",
   "--random-seed=1",
   "--expose-gc",
+  "--no-memory-reducer",
   "--min-semi-space-size=256",
   "--max-semi-space-size=256",
 ];

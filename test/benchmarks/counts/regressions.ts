@@ -19,9 +19,7 @@ export const regressions: readonly Regression[] = [
     change: {
       file: "packages/serving/src/sessions/session-writes.ts",
       find: "const bytes = encodeCommand(member.tree.standInFor(",
-      replace:
-        "encodeCommand(command, member.lacking); " +
-        "const bytes = encodeCommand(member.tree.standInFor(",
+      replace: "encodeCommand(command); " + "const bytes = encodeCommand(member.tree.standInFor(",
     },
     workload: "write by promises",
     grows: ["bufferBytes"],

@@ -10,6 +10,8 @@ export type Calls = readonly [file: string, name: string, count: number];
 export interface Total {
   readonly calls: readonly Calls[];
   readonly bytes: number;
+  /** Number of garbage collections. After one, `bytes` is too low. */
+  readonly collections: number;
 }
 
 /** What one operation takes on one server. */
@@ -24,7 +26,7 @@ export interface Cost {
 /** Costs by operation and role, each with the calls that make it up. */
 export type Counted = Record<string, Cost & { readonly each: readonly Calls[] }>;
 
-/** The worker's exit status if time stopped at a moment at which the cluster could not work. */
+/** The worker's exit status if a count was disturbed, as by a cluster that could not work. */
 export const unsettledStatus = 3;
 
 const startsMax = 3;

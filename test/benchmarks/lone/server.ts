@@ -4,6 +4,7 @@
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { GCProfiler } from "node:v8";
 import { CallMeter } from "../counts/call-meter.ts";
 import { collectGarbage, youngBytes } from "../counts/meters.ts";
 import type { Total } from "./cost.ts";
@@ -17,6 +18,7 @@ syncBuiltinESMExports();
 
 const tests = new URL("../..", import.meta.url).href;
 const meter = new CallMeter((url) => !url.startsWith(tests), false);
+const collections = new GCProfiler();
 let signals = 0;
 let bytesBefore = 0;
 
@@ -32,11 +34,13 @@ process.on("SIGUSR2", () => {
   if (signals % 2 === 0) {
     meter.reset();
     collectGarbage();
+    collections.start();
     bytesBefore = allocatedBytes();
     return;
   }
   const bytes = allocatedBytes() - bytesBefore;
-  const total: Total = { bytes, calls: meter.takeEach() };
+  const { statistics } = collections.stop();
+  const total: Total = { bytes, collections: statistics.length, calls: meter.takeEach() };
   fs.writeFileSync(process.env["LONE_TOTAL"] ?? "", JSON.stringify(total));
 });
 

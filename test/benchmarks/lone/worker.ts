@@ -86,6 +86,10 @@ for (const way of Object.keys(ways) as (keyof Ports)[]) {
         process.stderr.write("time stopped while a link to a peer counted as slow\n");
         process.exit(unsettledStatus);
       }
+      if (total.collections > 0) {
+        process.stderr.write("garbage was collected during a count\n");
+        process.exit(unsettledStatus);
+      }
       counted[`${way} ${what}, ${role}`] = perOperation(total, operations);
     }
   }
