@@ -15,7 +15,7 @@ export const homePlants: readonly Plant[] = [
     name: "lost-home-counts-any-position",
     what: "a lost home takes the position of a region that discards its writes for an ack",
     file: "packages/region/src/ack-demand.ts",
-    find: "this.#holdersUnder.get(position.zonesSeen || zonesSeen)",
+    find: "this.#holdersUnder.get(position.zonesSeen ?? zonesSeen)",
     replace: "this.holders",
     scenario: "homes",
     seedsMax: 20,
