@@ -30,24 +30,16 @@ test("a scrape grows linearly with the number of stores", async () => {
     { doors, metrics },
     {
       launcher: ["sh", "-c", `exec "$0" ${loaders.join(" ")} "$@"`],
-      programOf: () => `${import.meta.dirname}/counts/signalled-server.ts`,
+      programOf: () => `${import.meta.dirname}/scraped-server.ts`,
       environmentOf: () => ({ CALLS_FILE: file }),
     },
   );
-  const { address, pid = NaN } = cluster.nodes[0] as Server;
+  const { address } = cluster.nodes[0] as Server;
   await (await cluster.client()).close();
   const channel = openChannel(address);
   onTestFinished(() => channel.close());
 
-  const takeCalls = async (): Promise<number> => {
-    writeFileSync(file, "");
-    process.kill(pid, "SIGUSR2");
-    return await until(
-      "the node has counted",
-      30_000,
-      () => Number(readFileSync(file, "utf8")) || undefined,
-    );
-  };
+  const takenCalls = () => Number(readFileSync(file, "utf8")) || undefined;
   let stores = 0;
   const measureWith = async (wanted: number) => {
     for (; stores < wanted; stores += 1) {
@@ -62,9 +54,9 @@ test("a scrape grows linearly with the number of stores", async () => {
     // The node's timers only add calls, so the least of several counts is the scrape's own.
     let [series, calls] = [0, Infinity];
     for (let round = 0; round < 8; round += 1) {
-      await takeCalls();
+      writeFileSync(file, "");
       const page = await (await fetch(`http://${metrics.listen}/metrics`)).text();
-      calls = Math.min(calls, await takeCalls());
+      calls = Math.min(calls, await until("the node has counted", 30_000, takenCalls));
       series = page
         .split("\n")
         .filter((line) => line.includes('store="team-') && !ofLedger.test(line)).length;
