@@ -3,7 +3,13 @@
   <groupId>meridian</groupId>
   <artifactId>zookeeper-client-tests</artifactId>
   <version>1</version>
-  <!-- ZooKeeper's tests and the libraries that they use. The control supplies ZooKeeper itself. -->
+  <properties>
+    <maven.compiler.release>25</maven.compiler.release>
+  </properties>
+  <!--
+    ZooKeeper's tests, and their libraries in the versions that they were compiled with. The control
+    supplies ZooKeeper itself.
+  -->
   <dependencies>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -48,4 +54,30 @@
       <version>4.13.2</version>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

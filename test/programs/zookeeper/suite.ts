@@ -29,9 +29,9 @@ export async function compile(context: TestContext, { path }: Scratch): Promise<
   const isCurrent = zookeeperClassPath.includes("zookeeper-3.9");
   context.skip(!isCurrent, "needs ZooKeeper 3.9: see the controls in test/gate/README.md");
   const [project, list] = [join(import.meta.dirname, "pom.xml"), join(path, "libraries")];
-  const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
+  const goal = ["validate", "dependency:build-classpath", `-Dmdep.outputFile=${list}`];
   await run("mvn", ["-q", "-B", "-f", project, ...goal]).catch(() => {
-    context.skip("needs Maven, Java, a registry: apt-get install maven default-jdk");
+    context.skip("needs Java 25, Maven 3.10 and a registry");
   });
   const compiled = join(path, "classes");
   const jars = [...readFileSync(list, "utf8").trim().split(":"), ...zookeeperClassPath.split(":")];

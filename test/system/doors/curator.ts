@@ -19,9 +19,9 @@ export async function classesOf(
 ): Promise<string> {
   const project = join(root, "packages/doors/test/zookeeper/clients", client, "pom.xml");
   const list = join(scratch.path, "libraries");
-  const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
+  const goal = ["validate", "dependency:build-classpath", `-Dmdep.outputFile=${list}`];
   const maven = new LineProgram("mvn", ["-q", "-B", "-f", project, ...goal]);
   const code = await maven.ended.catch(String);
-  context.skip(code !== 0, "needs Maven, Java, a registry: apt-get install maven default-jdk");
+  context.skip(code !== 0, "needs Java 25, Maven 3.10 and a registry");
   return readFileSync(list, "utf8").trim();
 }

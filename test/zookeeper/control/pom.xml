@@ -3,6 +3,9 @@
   <groupId>meridian</groupId>
   <artifactId>zookeeper-control</artifactId>
   <version>1</version>
+  <properties>
+    <maven.compiler.release>25</maven.compiler.release>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -15,7 +18,10 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The server and zkCli need these, and ZooKeeper's own POM leaves them to the user. -->
+    <!--
+      The server and zkCli need these, and ZooKeeper's own POM leaves them to the user. The versions
+      are those that ZooKeeper ships with.
+    -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -37,4 +43,30 @@
       <version>2.0.13</version>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -15,12 +15,12 @@ const timeoutMs = 600_000;
 export async function classPathOf(context: TestContext, project: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "classes-"));
   const file = join(directory, "path");
-  const words = ["-q", "-B", "-f", project, "dependency:build-classpath"];
+  const words = ["-q", "-B", "-f", project, "validate", "dependency:build-classpath"];
   try {
     await run("mvn", [...words, `-Dmdep.outputFile=${file}`], { timeout: timeoutMs });
     return (await readFile(file, "utf8")).trim();
   } catch {
-    return context.skip("needs Maven, Java, a registry: apt-get install maven default-jdk");
+    return context.skip("needs Java 25, Maven 3.10 and a registry");
   } finally {
     await rm(directory, { recursive: true });
   }
