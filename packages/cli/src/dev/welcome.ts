@@ -140,14 +140,11 @@ function suggestions({
     const steps = ["zone ls", "chaos kill eu-west", write, "chaos restart eu-west"];
     return [...choice, ...steps.map((line) => `  ${styleText("cyan", `${command} ${line}`)}`)];
   }
+  const undo = styleText("dim", `(undo: ${command} chaos heal)`);
   return [
     ...choice,
     ...lines.map((line) => `  ${styleText("cyan", `${command} ${line}`)}`),
-    ...(isSmall
-      ? []
-      : [
-          `  ${styleText("cyan", `${command} chaos partition apac`)}  ${styleText("dim", `(undo: ${command} chaos heal)`)}`,
-        ]),
+    ...(isSmall ? [] : [`  ${styleText("cyan", `${command} chaos partition apac`)}  ${undo}`]),
     ...Object.values(doors)
       .slice(0, 1)
       .flatMap(({ etcd, zookeeper }) => [
