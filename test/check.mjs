@@ -32,6 +32,7 @@ const first = [["types", "node", "packages/cli/bin/start.mjs", "build"]];
 const others = isFast
   ? [rules, ...lintChanged(), format, ...generated]
   : [
+      // One run is faster than the `lint` targets, each of which would load the types again.
       [...lint, "packages", "test", "deploy"],
       rules,
       ["unused code", "knip", "--no-progress", "--no-config-hints"],

@@ -47,11 +47,10 @@ test("every folder that matters explains itself in a README", () => {
 });
 
 test("every package has a floor, and is built with the others", () => {
-  const found = [
-    ...new Set(
-      paths.filter((path) => path.endsWith("/package.json")).map((path) => packageOf(path) ?? ""),
-    ),
-  ];
+  // Nx finds an executor through a manifest, which makes no package.
+  const found = paths
+    .filter((path) => path.endsWith("/package.json") && !path.startsWith("test/gate/executor/"))
+    .map((path) => packageOf(path) ?? "");
   const { references } = JSON.parse(read("packages/tsconfig.json").text) as {
     references: { path: string }[];
   };

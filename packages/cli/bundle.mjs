@@ -53,11 +53,12 @@ const apart = { name: "@aws-sdk/client-s3", file: "s3.cjs" };
 // it sets this variable to the package's directory.
 const packed = process.env["npm_package_resolved"];
 const isPacked = packed !== undefined && existsSync(packed) && realpathSync(packed) === root;
-// `bin/build.mjs` needs only the command, and the client that the examples import.
+// The `bundle` target needs only the command, and the client that the examples import.
 if (process.argv.includes("--command")) await makeCommand();
 else if (isPacked || process.argv.includes("--now")) await makeBundle();
 
 async function makeBundle() {
+  await import("./bin/node-version.cjs");
   removeOwnLink();
   installTools();
   await buildPackages(run);

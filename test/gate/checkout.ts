@@ -10,7 +10,6 @@ import { onTestFinished } from "vitest";
 const repository = resolve(import.meta.dirname, "../..");
 const copied = [
   ".gitignore",
-  ".ci",
   "nx.json",
   "tsconfig.base.json",
   "test/run.mjs",
@@ -33,19 +32,20 @@ const deadline = Object.assign(new Error("no answer"), { code: "DEADLINE" });
 /** A small repository that has the real gate and planted tests. It lasts until the test ends. */
 export class Checkout {
   readonly root: string = scratch();
-  /** The user's home, with the gate's cache. */
-  readonly home: string;
+  /** The user's home, with the caches. */
+  readonly home: string = scratch();
 
-  constructor(home: string = scratch()) {
-    this.home = home;
+  constructor() {
     for (const path of copied) {
       const filter = (source: string) => !source.endsWith(".test.ts");
       cpSync(join(repository, path), join(this.root, path), { recursive: true, filter });
     }
-    for (const folder of ["node_modules", "packages"]) mkdirSync(join(this.root, folder));
+    mkdirSync(join(this.root, "node_modules"));
     for (const name of linked) {
       symlinkSync(join(repository, "node_modules", name), join(this.root, "node_modules", name));
     }
+    this.write(".ci/debian-packages", "dpkg\n");
+    this.addPackage("cli");
     const manifest = { name: "planted", type: "module", workspaces: ["packages/*"] };
     this.write("package.json", JSON.stringify(manifest));
     this.write("package-lock.json", JSON.stringify({ lockfileVersion: 3, packages: { "": {} } }));
@@ -62,15 +62,17 @@ export class Checkout {
     this.write(path, preludeOf(path) + code);
   }
 
-  /** Adds a package with one empty source. */
+  /** Adds a package with one empty source, or replaces its dependencies. */
   addPackage(name: string, dependencies: readonly string[] = []): void {
     const manifest = {
       name: `@meridian/${name}`,
+      version: "1.0.0",
       exports: { ".": { "@meridian/source": "./src/index.ts" } },
       dependencies: Object.fromEntries(dependencies.map((one) => [`@meridian/${one}`, "*"])),
     };
-    this.write(`packages/${name}/package.json`, JSON.stringify(manifest));
     this.write(`packages/${name}/src/index.ts`, "export {};\n");
+    writeFileSync(join(this.root, "packages", name, "package.json"), JSON.stringify(manifest));
+    writeFileSync(join(this.root, "packages", name, "tsconfig.json"), "{}");
   }
 
   /** The planted test files that have started, in order. */

@@ -1,33 +1,34 @@
 /**
- * The table of what each test file costs, as `meter.ts` measured it.
- * @typedef {{ seconds: number, cpuSeconds: number, processes: number }} Cost
+ * What each test file cost when it last passed on this machine, as `meter.ts` measured it. The
+ * costs only order and pace a run, so a cache that cannot be read or written is no failure.
+ * @typedef {{ seconds: number, processes: number }} Cost
  */
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
 
-const path = join(import.meta.dirname, "costs.tsv");
-const heading = "file\tseconds\tcpuSeconds\tprocesses\n";
+const pathOfCosts = () =>
+  join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "meridian-gate/costs.json");
 
 /** @returns {Map<string, Cost>} by the file's path from the repository's root. */
 export function readCosts() {
-  const [, ...rows] = readFileSync(path, "utf8").trim().split("\n");
-  return new Map(
-    rows.map((row) => {
-      const [file, ...figures] = row.split("\t");
-      const [seconds, cpuSeconds, processes] = figures.map(Number);
-      return [file, { seconds, cpuSeconds, processes }];
-    }),
-  );
+  try {
+    const entries = Object.entries(JSON.parse(readFileSync(pathOfCosts(), "utf8")));
+    return new Map(entries.filter(([, cost]) => cost.seconds >= 0 && cost.processes >= 0));
+  } catch {
+    return new Map();
+  }
 }
 
-/** Replaces the rows of the measured files, and drops those that are not in `files`. */
-export function recordCosts(files, measured) {
-  const costs = new Map([...readCosts(), ...measured]);
-  const rows = files
-    .filter((file) => costs.has(file))
-    .map((file) => {
-      const { seconds, cpuSeconds, processes } = costs.get(file);
-      return `${file}\t${seconds.toFixed(1)}\t${cpuSeconds.toFixed(1)}\t${processes}\n`;
-    });
-  writeFileSync(path, heading + rows.join(""));
+/** @param {[string, Cost][]} measured */
+export function recordCosts(measured) {
+  try {
+    // A run in another checkout may read the file meanwhile.
+    const part = `${pathOfCosts()}.${process.pid}`;
+    mkdirSync(dirname(part), { recursive: true });
+    writeFileSync(part, JSON.stringify(Object.fromEntries([...readCosts(), ...measured])));
+    renameSync(part, pathOfCosts());
+  } catch {
+    // The next run guesses.
+  }
 }

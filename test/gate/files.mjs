@@ -1,4 +1,4 @@
-/** Lists the files of a checkout. It does not ask git, so it also has those that git ignores. */
+/** Lists the files of a checkout. It does not ask git, so it works in an unpacked archive. */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
@@ -12,11 +12,6 @@ const leftovers = [
   /^\.(git|nx|test-results)$/,
   /^(packages\/[^/]+\/)?(dist|[^/]+\.tgz)$/,
 ];
-
-/** Whether an absolute path is the checkout or lies in it, other than in what is installed. */
-export function isInCheckout(root, path) {
-  return `${path}/`.startsWith(`${root}/`) && !installed.test(path.slice(root.length));
-}
 
 /** Returns the paths of all files from `root`, sorted. A link that leads nowhere is no file. */
 export function filesOf(root) {

@@ -1,8 +1,10 @@
 /** Runs the gate, with the real vitest, on suites that have planted failures. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Checkout } from "./checkout.ts";
 
-/** Runs planted files as one target of the quick tier. */
+/** Runs planted files as one job of the quick tier. */
 async function gate(files: Record<string, string>, CI = "") {
   const checkout = new Checkout();
   const pathOf = (name: string) => `test/suite/${name}.test.ts`;
@@ -108,14 +110,28 @@ test("a name filter fails if it matches nothing, and what it leaves out is no sk
   const checkout = new Checkout();
   const code = `describe("d", () => { test("a", () => {}); test("b", hang); });`;
   checkout.plant("test/suite/a.test.ts", code);
-  expect(await checkout.test(["-t", "^d a$"], { CI: "true" })).toMatchObject({ status: 0 });
+  expect(await checkout.test(["-t", "^d > a$"], { CI: "true" })).toMatchObject({ status: 0 });
   expect(await checkout.test(["-t", "nosuch"])).toMatchObject({ status: 2 });
 });
 
-test("a target that blocks its thread is ended and named", async () => {
+test("a file that blocks its thread is ended and named", async () => {
   const checkout = new Checkout();
   checkout.plant("test/suite/a.test.ts", `test("a", { timeout: 1 }, block);`);
   const { status, output } = await checkout.test(["suite"], { MERIDIAN_TEST_LIMIT_SECONDS: "2" });
   expect(status).toBe(1);
-  expect(output).toContain("test/suite (quick) did not end within 2 s");
+  expect(output).toContain("a.test.ts: an error outside of its tests\n  it did not end within 2 s");
+});
+
+test("each file prints a line, and records its cost, even over a damaged record", async () => {
+  const checkout = new Checkout();
+  const costs = join(checkout.home, ".cache/meridian-gate/costs.json");
+  checkout.write(costs, "{ damaged");
+  checkout.plant("test/suite/a.test.ts", `test("a", () => {});`);
+  checkout.plant("test/suite/b.test.ts", `test("b", () => expect(1).toBe(2));`);
+  const { output } = await checkout.test(["suite"]);
+  expect(output).toMatch(/\d\/2 ok +[\d.]+ s test\/suite\/a.test.ts\n/);
+  expect(output).toMatch(/\d\/2 FAILED +[\d.]+ s test\/suite\/b.test.ts\n/);
+  expect(JSON.parse(readFileSync(costs, "utf8"))).toEqual({
+    "test/suite/a.test.ts": { seconds: expect.any(Number), processes: 0 },
+  });
 });

@@ -6,8 +6,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { setInterval, clearInterval } from "node:timers";
 import { afterAll } from "vitest";
 
-/** The unit of processor times in `/proc`. */
-const ticksPerSecond = 100;
 const sampleMs = 1_000;
 
 /** Marks the environment of descendants, because a daemon loses its parent. */
@@ -18,28 +16,23 @@ class Descendants {
   /** The most that ran at once. */
   peak = 0;
   readonly #seen = new Set(pids());
-  /** The processor time of each descendant when it was last seen. */
-  readonly #ticks = new Map<number, number>();
-
-  get ticks(): number {
-    return [...this.#ticks.values()].reduce((sum, ticks) => sum + ticks, 0);
-  }
+  readonly #known = new Set<number>();
 
   sample(): void {
     let running = 0;
     for (const pid of pids()) {
-      if (this.#seen.has(pid) && !this.#ticks.has(pid)) continue;
+      if (this.#seen.has(pid) && !this.#known.has(pid)) continue;
       this.#seen.add(pid);
       const stat = statOf(pid);
       if (stat === undefined || !this.#descends(pid, stat.parent)) continue;
-      this.#ticks.set(pid, stat.ownTicks);
+      this.#known.add(pid);
       running += 1;
     }
     this.peak = Math.max(this.peak, running);
   }
 
   #descends(pid: number, parent: number): boolean {
-    if (this.#ticks.has(pid) || this.#ticks.has(parent) || parent === process.pid) return true;
+    if (this.#known.has(pid) || this.#known.has(parent) || parent === process.pid) return true;
     return read(pid, "environ")?.includes(`${mark}=${process.pid}\0`) ?? false;
   }
 }
@@ -63,12 +56,7 @@ function statOf(pid: number) {
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   // The numbers are those of proc_pid_stat(5).
   const field = (number: number) => Number(fields[number - 3]);
-  return {
-    parent: field(4),
-    reapedFaults: field(11),
-    ownTicks: field(14) + field(15),
-    reapedTicks: field(16) + field(17),
-  };
+  return { parent: field(4), reapedFaults: field(11) };
 }
 
 const before = statOf(process.pid);
@@ -81,11 +69,9 @@ if (before !== undefined) {
   afterAll(({}, file) => {
     clearInterval(timer);
     const after = statOf(process.pid) ?? before;
-    // Samples miss short processes, and the kernel's sum misses daemons.
-    const childTicks = Math.max(descendants.ticks, after.reapedTicks - before.reapedTicks);
     const cost = {
       seconds: process.uptime() - startedSeconds,
-      cpuSeconds: (after.ownTicks - before.ownTicks + childTicks) / ticksPerSecond,
+      // Samples miss short processes, which the page faults of reaped children show.
       processes: Math.max(descendants.peak, after.reapedFaults > before.reapedFaults ? 1 : 0),
     };
     Object.assign(file.meta, { cost });

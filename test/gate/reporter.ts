@@ -1,29 +1,29 @@
-import { existsSync, writeFileSync } from "node:fs";
-import { resolve } from "node:path";
-import type { Reporter } from "vitest/node";
-import { isInCheckout } from "./files.mjs";
+import { writeFileSync, writeSync } from "node:fs";
+import type { Reporter, TestModule } from "vitest/node";
 import { outcomesOf } from "./outcomes.ts";
 
-const root = resolve(import.meta.dirname, "../..");
+/** The pipe on which `vitest-run.mjs` expects a line for each file that ends. */
+const progressPipe = 3;
 
 type RunEnd = Parameters<NonNullable<Reporter["onTestRunEnd"]>>;
 
 /** Writes what a run has shown to the file where `vitest-run.mjs` expects it. */
 export default class GateReporter implements Reporter {
-  /** Adds what the setup files have left in each file's metadata to the outcomes. */
+  /** Reports that a file has ended, and the worst of its outcomes. */
+  onTestModuleEnd(module: TestModule): void {
+    const kinds = new Set(outcomesOf([module], []).map(({ kind }) => kind));
+    const kind = (["wrong", "late"] as const).find((one) => kinds.has(one)) ?? "passed";
+    const seconds = module.diagnostic().duration / 1000;
+    writeSync(progressPipe, `${JSON.stringify({ path: module.moduleId, kind, seconds })}\n`);
+  }
+
+  /** Writes the outcomes, and the costs that `meter.ts` has left in each file's metadata. */
   onTestRunEnd(...[modules, errors]: RunEnd): void {
-    const metadata = (key: string) =>
-      modules.flatMap((module) => {
-        const value: unknown = Reflect.get(module.meta(), key);
-        return value === undefined ? [] : [[module.moduleId, value]];
-      });
-    const outcomes = outcomesOf(modules, errors);
-    // The files of a run share their imports, so the first stands for all.
-    const imports = modules.slice(0, 1).map(({ moduleId, viteEnvironment }) => {
-      const files = [...(viteEnvironment?.moduleGraph.fileToModulesMap.keys() ?? [])];
-      return [moduleId, files.filter((file) => isInCheckout(root, file) && existsSync(file))];
+    const costs = modules.flatMap((module) => {
+      const cost: unknown = Reflect.get(module.meta(), "cost");
+      return cost === undefined ? [] : [[module.moduleId, cost]];
     });
-    const report = { outcomes, costs: metadata("cost"), reads: [...metadata("reads"), ...imports] };
+    const report = { outcomes: outcomesOf(modules, errors), costs };
     writeFileSync(process.env["MERIDIAN_TEST_REPORT"] ?? "", JSON.stringify(report));
   }
 }

@@ -1,26 +1,26 @@
-/** Lets as many targets (`targets.mjs`) run at once as the machine can bear. */
+/** Lets as many jobs (`jobs.mjs`) run at once as the machine can bear. */
 import { availableParallelism, cpus, getPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Processes that a core can keep in time for their heartbeats, even when all start together. */
 const processesPerCore = 12;
-/** Targets that only wait now may all need the processor a moment later. */
-const targetsPerCore = 2.5;
-/** The idle share of a core that admits one more target, and the time over which it is measured. */
+/** Jobs that only wait now may all need the processor a moment later. */
+const jobsPerCore = 2.5;
+/** The idle share of a core that admits one more job, and the time over which it is measured. */
 const idleCoresMin = 0.4;
 const idleMs = 2_000;
 
-/** Whether no other target may run beside this one. */
+/** Whether no other job may run beside this one. */
 export function runsAlone({ isAlone, processes }, cores) {
   return isAlone || processes > processesPerCore * cores;
 }
 
 /**
- * Returns the first waiting target that may start beside the running ones, or undefined. A target
+ * Returns the first waiting job that may start beside the running ones, or undefined. A job
  * that runs alone comes after the others.
  */
-export function nextTarget(waiting, running, { cores, idleCores }) {
-  const runningMax = idleCores >= idleCoresMin ? targetsPerCore * cores : cores;
+export function nextJob(waiting, running, { cores, idleCores }) {
+  const runningMax = idleCores >= idleCoresMin ? jobsPerCore * cores : cores;
   if (running.length >= runningMax || running.some((one) => runsAlone(one, cores))) {
     return undefined;
   }
@@ -29,13 +29,13 @@ export function nextTarget(waiting, running, { cores, idleCores }) {
   return fitting ?? (running.length === 0 ? waiting[0] : undefined);
 }
 
-/** Gives waiting targets their turns, the longest first. */
+/** Gives waiting jobs their turns, the longest first. */
 export class Scheduler {
   #waiting = [];
   #running = [];
   #isMeasuring = false;
 
-  /** Runs `work` in the target's turn, and returns its result. */
+  /** Runs `work` in the job's turn, and returns its result. */
   async inTurn({ seconds, processes, isAlone }, work) {
     const turn = { seconds, processes, isAlone };
     await new Promise((start) => {
@@ -53,7 +53,7 @@ export class Scheduler {
 
   #admit(idleCores) {
     const machine = { cores: availableParallelism(), idleCores };
-    const turn = nextTarget(this.#waiting, this.#running, machine);
+    const turn = nextJob(this.#waiting, this.#running, machine);
     if (turn !== undefined) {
       this.#waiting = this.#waiting.filter((one) => one !== turn);
       this.#running.push(turn);
@@ -64,7 +64,7 @@ export class Scheduler {
     }
   }
 
-  /** A measurement counts only if the same targets ran throughout. */
+  /** A measurement counts only if the same jobs ran throughout. */
   async #admitIfIdle() {
     const before = [...this.#running];
     this.#isMeasuring = true;
@@ -76,8 +76,8 @@ export class Scheduler {
 
 /**
  * Cores that this process may not use are taken to be idle, and are left out. Work at a low
- * priority, such as the simulator's fresh seeds, yields to a target. So its time counts as idle,
- * unless the targets have a low priority too.
+ * priority, such as the simulator's fresh seeds, yields to a job. So its time counts as idle,
+ * unless the jobs have a low priority too.
  */
 async function measureIdleCores() {
   const spare = getPriority() > 0 ? (times) => times.idle : (times) => times.idle + times.nice;

@@ -50,7 +50,7 @@ function installedPrograms() {
   return entriesOf().flatMap((name) => {
     if (/^etcd-[\d.]+$/.test(name)) return outputOf(join(programs, name, "bin/etcd"), "--version");
     if (/^zookeeper-[\d.]+$/.test(name)) return entriesOf(name);
-    return name.startsWith("node-") ? [] : entriesOf(name, "conda-meta");
+    return entriesOf(name, "conda-meta");
   });
 }
 

@@ -1,53 +1,69 @@
 /** Prints the progress of a run and its verdict. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { results } from "./targets.mjs";
+import { results } from "./projects.mjs";
 import { config, isFailure } from "./vitest-run.mjs";
 
-/** Returns a function that prints a line for a target's result, and its output after a failure. */
-export function progressOf(root, targets) {
-  process.stdout.write(`targets: ${targets.length}; those that are remembered print no line\n`);
-  let count = 0;
-  return ({ label, seconds, outcomes }) => {
-    const failed = outcomes.filter(isFailure);
-    for (const log of new Set(failed.flatMap(({ logs }) => logs ?? []))) {
-      process.stdout.write(readFileSync(join(root, log)));
-    }
+const words = { passed: "ok", late: "late", wrong: "FAILED" };
+
+/** Returns a function that prints a line for each of the files as it ends. */
+export function progressOf(files) {
+  const ended = new Set();
+  return ({ file, kind, seconds }) => {
+    ended.add(file);
     const columns = [
-      String((count += 1)).padStart(3),
-      failed.length > 0 ? "FAILED" : "ok    ",
-      `${Math.round(seconds)} s`.padStart(6),
-      label,
+      `${ended.size}/${files.length}`.padStart(9),
+      words[kind].padEnd(6),
+      `${seconds.toFixed(1)} s`.padStart(8),
+      file,
     ];
     process.stdout.write(`${columns.join(" ")}\n`);
   };
 }
 
+/** Prints what vitest printed in the runs that had these outcomes. */
+export function printOutputs(root, outcomes) {
+  for (const log of new Set(outcomes.flatMap(({ logs }) => logs ?? []))) {
+    process.stdout.write(readFileSync(join(root, log)));
+  }
+}
+
+/** Lists the skipped, repeated and failed tests, and then counts all. */
+export function summaryOf(outcomes) {
+  const [passed, failed, skipped] = countsOf(outcomes);
+  return `${remarksOn(outcomes)}${passed} passed, ${failed} failed, ${skipped} skipped\n`;
+}
+
 /**
- * Prints a summary of the targets' results, and ends the process: with 0 only if nothing failed.
- * The last line is `vitest: N passed, N failed, N skipped`.
+ * Prints a summary, and ends the process: with 0 only if nothing failed. The last line is
+ * `vitest: N passed, N failed, N skipped`, which also stays in a file for `.ci/run`.
+ * @param {string} note Lines that come before the last.
  */
-export function conclude(root, ended) {
-  const outcomes = ended.flatMap((result) => result.outcomes);
-  const of = (...kinds) => outcomes.filter(({ kind }) => kinds.includes(kind));
-  const failed = outcomes.filter(isFailure);
-  const remembered = ended.filter(({ isRemembered }) => isRemembered).length;
-  const changed = new Set(ended.flatMap((result) => result.changed ?? []));
-  const summary = [
-    ...of("skipped").map((outcome) => `skipped: ${nameOf(outcome)}\n  ${outcome.reason}\n`),
-    ...of("repeated").map((outcome) => `repeated: ${nameOf(outcome)}\n${detailsOf(outcome)}`),
-    ...new Set(failed.map(describeFailed)),
-    ...[...changed].map((path) => `not remembered: ${path} changed during the run\n`),
-    `targets: ${ended.length - remembered} run, ${remembered} remembered\n`,
-  ].join("");
-  const counts = [of("passed", "repeated"), failed, of("skipped", "unrun")].map(
-    (all) => all.length,
-  );
-  writeFileSync(join(root, results, "summary"), summary);
-  writeFileSync(join(root, results, "counts"), counts.join(" "));
-  const closing = `vitest: ${counts[0]} passed, ${counts[1]} failed, ${counts[2]} skipped\n`;
+export function conclude(root, outcomes, note = "") {
+  const [passed, failed, skipped] = countsOf(outcomes);
+  const closing = `vitest: ${passed} passed, ${failed} failed, ${skipped} skipped\n`;
+  writeFileSync(join(root, results, "verdict"), closing);
   // Exit now: children that outlive the run hold its pipes, and must not print after this line.
-  process.stdout.write(`\n${summary}${closing}`, () => process.exit(failed.length === 0 ? 0 : 1));
+  const text = `\n${remarksOn(outcomes)}${note}${closing}`;
+  process.stdout.write(text, () => process.exit(failed === 0 ? 0 : 1));
+}
+
+const ofKinds = (outcomes, ...kinds) => outcomes.filter(({ kind }) => kinds.includes(kind));
+
+function countsOf(outcomes) {
+  return [
+    ofKinds(outcomes, "passed", "repeated").length,
+    outcomes.filter(isFailure).length,
+    ofKinds(outcomes, "skipped", "unrun").length,
+  ];
+}
+
+function remarksOn(outcomes) {
+  return [
+    ...ofKinds(outcomes, "skipped").map((one) => `skipped: ${nameOf(one)}\n  ${one.reason}\n`),
+    ...ofKinds(outcomes, "repeated").map((one) => `repeated: ${nameOf(one)}\n${detailsOf(one)}`),
+    ...new Set(outcomes.filter(isFailure).map(describeFailed)),
+  ].join("");
 }
 
 function describeFailed(outcome) {
@@ -64,8 +80,8 @@ function nameOf({ file, test }) {
   return [file, test || "an error outside of its tests"].filter((part) => part !== "").join(": ");
 }
 
-/** Returns a shell-quoted `-t` pattern for a name. The pattern sees no `>` after a suite's name. */
+/** Returns a shell-quoted `-t` pattern for a name. */
 function patternOf(name) {
   const literal = name.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("'", ".");
-  return `'${literal.replaceAll(" > ", " (> )?")}'`;
+  return `'${literal}'`;
 }

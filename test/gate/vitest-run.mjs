@@ -1,6 +1,7 @@
 /** Runs test files in a process of vitest. */
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { createInterface } from "node:readline";
 import { spawnTethered } from "./tether.mjs";
 
 const vitest = resolve(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
@@ -9,11 +10,11 @@ const vitest = resolve(import.meta.dirname, "../../node_modules/vitest/vitest.mj
 export const config = "test/vitest.config.ts";
 
 /**
- * Runs the files, and returns their outcomes (`outcomes.ts`), at least one for each, their costs,
- * and the paths that they have read. Output goes to `name`.log. After `secondsMax`, the run is
+ * Runs the files, and returns their outcomes (`outcomes.ts`), at least one for each, and their
+ * costs. Output goes to `name`.log. After `secondsMax`, the run is
  * ended, because vitest's own limits cannot end a test that blocks its thread.
  */
-export async function runVitest(root, files, { options, name, label, secondsMax }) {
+export async function runVitest(root, files, { options, name, secondsMax, onFileEnd }) {
   const list = `${name}.${process.pid}.files`;
   const report = `${name}.${process.pid}.report`;
   const log = `${name}.log`;
@@ -22,8 +23,14 @@ export async function runVitest(root, files, { options, name, label, secondsMax 
   const words = ["run", "--config", config, "--maxWorkers=1", "--allowOnly=false", ...options];
   const { child, end } = spawnTethered([vitest, ...words], {
     cwd: root,
-    env: { ...process.env, MERIDIAN_TEST_FILES: list, MERIDIAN_TEST_REPORT: report },
-    stdio: ["ignore", "pipe", "pipe"],
+    env: { ...withoutNx(process.env), MERIDIAN_TEST_FILES: list, MERIDIAN_TEST_REPORT: report },
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+  });
+  const unfinished = new Set(files);
+  createInterface(child.stdio[3]).on("line", (line) => {
+    const { path, ...progress } = JSON.parse(line);
+    unfinished.delete(relative(root, path));
+    onFileEnd({ file: relative(root, path), ...progress });
   });
   let isOverdue = false;
   const limit = setTimeout(() => {
@@ -33,11 +40,15 @@ export async function runVitest(root, files, { options, name, label, secondsMax 
   const code = await copyOutput(child, log);
   clearTimeout(limit);
   const reported = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")) : {};
-  const { outcomes = [], costs = [], reads = [] } = reported;
+  const { outcomes = [], costs = [] } = reported;
   for (const path of [list, report]) rmSync(path, { force: true });
   const fail = (file, reason) => outcomes.push({ file, test: "", kind: "wrong", reason });
   if (isOverdue) {
-    fail("", `${label} did not end within ${secondsMax} s; its output lists the files that did`);
+    // The results of the files that did end are lost with the report.
+    for (const file of files) {
+      const what = unfinished.has(file) ? "it" : "a file of its job";
+      fail(join(root, file), `${what} did not end within ${secondsMax} s`);
+    }
   } else {
     for (const file of files.map((one) => join(root, one))) {
       if (outcomes.some((outcome) => outcome.file === file)) continue;
@@ -49,11 +60,16 @@ export async function runVitest(root, files, { options, name, label, secondsMax 
   return {
     outcomes: outcomes.map((one) => ({ ...one, file: one.file && relative(root, one.file), logs })),
     costs: costs.map(([file, cost]) => [relative(root, file), cost]),
-    reads: reads.map(([file, paths]) => [
-      relative(root, file),
-      paths.map((path) => relative(root, path)),
-    ]),
   };
+}
+
+/**
+ * Leaves out what Nx sets for its tasks, so that a test sees the same variables however it is
+ * started. The places of the cache stay, for a test that runs `npm start`.
+ */
+function withoutNx(variables) {
+  const isOfTask = (name) => /^(NX_(?!.*_DIRECTORY$).*|FORCE_COLOR|LERNA_PACKAGE_NAME)$/.test(name);
+  return Object.fromEntries(Object.entries(variables).filter(([name]) => !isOfTask(name)));
 }
 
 /** Whether an outcome makes the run red, unless a repetition makes up for it. */
@@ -69,8 +85,7 @@ async function copyOutput(child, log) {
     // Do not wait for `close`: a process that a test leaked would keep the pipes open.
     child.once("exit", (status) => setImmediate(done, status ?? 1));
   });
-  child.stdout.destroy();
-  child.stderr.destroy();
+  for (const stream of child.stdio) stream?.destroy();
   await new Promise((done) => file.end(done));
   return code;
 }

@@ -2,7 +2,9 @@
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath } from "node:url";
+import "./node-version.cjs";
 
+// Node would parse a static import before the check of its version.
 const require = module.createRequire(import.meta.url);
 const { run, isFresh } = require("./bundled.cjs");
 const built = new URL("../dist/main.js", import.meta.url);
@@ -14,8 +16,8 @@ if (args[0] === "server") require("../../server/bin/v8-flags.cjs");
 // The bundle starts twice as fast, but in a checkout a newer build takes precedence.
 if (isFresh(bundle)) await run(bundle, args);
 else if (existsSync(built)) {
-  // Node's compile cache (22.1 and later) halves the startup time.
-  module.enableCompileCache?.();
+  // Node's compile cache halves the startup time.
+  module.enableCompileCache();
   const { main } = await import(built.href);
   await main(args);
 } else {

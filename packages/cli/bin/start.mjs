@@ -9,8 +9,10 @@ import { createRequire } from "node:module";
 import { constants } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { build, bundle } from "./build.mjs";
+import "./node-version.cjs";
 
+// Node would parse a static import before the check of its version.
+const { build, bundle } = await import("./build.mjs");
 const { run: runBundle } = createRequire(import.meta.url)("./bundled.cjs");
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 const modules = join(root, "node_modules");
@@ -18,13 +20,13 @@ const modules = join(root, "node_modules");
 await start(process.argv.slice(2));
 
 async function start([verb, ...rest]) {
-  refuseOldNode();
   stopWithNpm();
   if (installNeeded()) {
     say("Installing dependencies (npm ci) ...");
-    await run(...npm(), "ci", "--no-audit", "--no-fund");
+    const [command, ...args] = npm();
+    await run(command, [...args, "ci", "--no-audit", "--no-fund"]);
   }
-  await build((command, args) => run(command, ...args));
+  await build(run);
   if (verb === "dev") {
     // Dozens of processes load the program, and loading it from a bundle takes half the time.
     await runBundle(bundle, ["dev", ...rest]);
@@ -37,12 +39,6 @@ async function start([verb, ...rest]) {
     say("usage: start.mjs build|dev|test|search [argument ...]");
     process.exitCode = 2;
   }
-}
-
-function refuseOldNode() {
-  if (Number.parseInt(process.versions.node) >= 26) return;
-  say(`Meridian needs Node 26 or later, and this is Node ${process.versions.node}.`);
-  process.exit(1);
 }
 
 /**
@@ -97,8 +93,8 @@ function npm() {
  * Runs a command to completion. If it fails or is interrupted, this process exits with the
  * command's exit code.
  */
-function run(command, ...args) {
-  const child = spawn(command, args, { cwd: root, stdio: ["ignore", 2, 2] });
+function run(command, args, env = process.env) {
+  const child = spawn(command, args, { cwd: root, env, stdio: ["ignore", 2, 2] });
   const forward = (signal) => child.kill(signal);
   process.on("SIGINT", forward);
   process.on("SIGTERM", forward);

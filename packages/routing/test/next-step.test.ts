@@ -59,7 +59,7 @@ test.each([moving, naming("eu")])("no step follows a caller's end: %j", (refusal
   expect(late).toEqual({ kind: "fail", reason: "deadline" });
 });
 
-test("whatever clusters answer, none is asked twice without a wait, and the call ends", async () => {
+test("whatever clusters answer, none is asked twice without a wait, and calls end", async () => {
   const refusal = fc.record({
     hint: fc.constantFrom("", "moon", ...clusters),
     retryAfterMs: fc.constantFrom(0, 50),

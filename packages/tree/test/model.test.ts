@@ -98,7 +98,7 @@ test("a naive follower of the changes builds the same tree", async () => {
   );
 });
 
-test("a digest that is finished later is that of its beginning, whatever was applied since", async () => {
+test("a digest finished later is that of its beginning, whatever was applied since", async () => {
   const commands = fc.array(operation, { maxLength: 20 });
   await fc.assert(
     fc.property(fc.array(commands, { maxLength: 4 }), fc.nat(12), (batches, renewed) => {

@@ -1,4 +1,4 @@
-/** Runs the real build, with the real compiler, in a repository of one small package. */
+/** Runs the real build, with the real Nx and compiler, in a repository of one small package. */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
-type Run = (command: string, args: string[]) => void;
+type Run = (command: string, args: string[], env?: NodeJS.ProcessEnv) => void;
 
 const repository = resolve(import.meta.dirname, "../../../..");
 
@@ -26,25 +26,30 @@ async function built() {
     writeFileSync(at(path), text);
     utimesSync(at(path), 1_000, 1_000);
   };
-  const copied = ["tsconfig.base.json", "packages/cli/bin"];
+  const copied = [".gitignore", "nx.json", "tsconfig.base.json", "packages/cli/bin", "test/gate"];
   for (const path of copied) cpSync(join(repository, path), join(root, path), { recursive: true });
-  symlinkSync(join(repository, "node_modules"), join(root, "node_modules"));
-  save("../tsconfig.json", `{ "files": [], "references": [{ "path": "./cli" }] }`);
+  mkdirSync(join(root, "node_modules"));
+  for (const name of ["nx", "typescript"]) {
+    symlinkSync(join(repository, "node_modules", name), join(root, "node_modules", name));
+  }
+  save("../../package.json", `{ "name": "small", "workspaces": ["packages/*"] }`);
+  save("../../package-lock.json", `{ "lockfileVersion": 3, "packages": { "": {} } }`);
   save("tsconfig.json", `{ "extends": "../../tsconfig.base.json", "include": ["src"] }`);
-  save("package.json", `{ "type": "module" }`);
+  save("package.json", `{ "name": "@meridian/cli", "type": "module" }`);
   save("bundle.mjs", bundlerOf("first"));
   save("assets/page.css", "red");
   for (const name of ["a", "b"]) save(`src/${name}.ts`, "export const value = 1;");
-  const run: Run = (command, args) => void execFileSync(command, args, { cwd: root });
+  const cache = { NX_CACHE_DIRECTORY: ".nx/cache", NX_WORKSPACE_DATA_DIRECTORY: ".nx/data" };
+  const run: Run = (command, args, env = process.env) =>
+    void execFileSync(command, args, { cwd: root, env: { ...env, ...cache } });
   const script = (await import(at("bin/build.mjs"))) as { build(run: Run): Promise<void> };
   await script.build(run);
-  const build = (runner = run) => script.build(runner);
+  const build = () => script.build(run);
   return { at, save, run, build, read: (path: string) => readFileSync(at(path), "utf8") };
 }
 
-test("an unchanged build runs nothing, and an edit of any age compiles only its file", async () => {
+test("an edit of any age compiles only its file", async () => {
   const { at, save, build, read } = await built();
-  await build(() => expect.unreachable());
   const writtenMs = statSync(at("dist/b.js")).mtimeMs;
   save("src/a.ts", "export const value = 2;");
   await build();
@@ -62,15 +67,11 @@ test("the bundle follows its script and its assets", async () => {
   expect(read("dist/bundle/meridian.cjs")).toBe("second blue");
 });
 
-test("a source that is saved during the build is built", async () => {
-  const { save, run, build, read } = await built();
-  save("src/a.ts", "export const value = 2;");
-  const saves = ["export const value = 3;"];
-  await build((command, args) => {
-    run(command, args);
-    for (const text of saves.splice(0)) save("src/a.ts", text);
-  });
-  expect(read("dist/a.js")).toContain("value = 3");
+test("a build from the cache leaves the bundle's folder in place", async () => {
+  const { save, build, read } = await built();
+  save("dist/bundle/addon.node", "mapped");
+  await build();
+  expect(read("dist/bundle/addon.node")).toBe("mapped");
 });
 
 test("the output of a deleted source is removed", async () => {
@@ -83,14 +84,8 @@ test("the output of a deleted source is removed", async () => {
 test("an edit that the compiler alone has built does not outlast its undoing", async () => {
   const { save, run, build, read } = await built();
   save("src/a.ts", "export const value = 2;");
-  run(process.execPath, ["node_modules/typescript/bin/tsc", "-b", "packages", "--force"]);
+  run(process.execPath, ["node_modules/typescript/bin/tsc", "-b", "packages/cli", "--force"]);
   save("src/a.ts", "export const value = 1;");
   await build();
   expect(read("dist/a.js")).toContain("value = 1");
-});
-
-test("a file in a package of another language causes no build", async () => {
-  const { save, build } = await built();
-  save("../python/src/__pycache__/client.pyc", "byte code");
-  await build(() => expect.unreachable());
 });

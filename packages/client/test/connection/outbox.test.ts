@@ -19,7 +19,7 @@ function pending(dataBytes = 0): PendingRequest {
 
 const event = fc.constantFrom("add", "send", "answer", "refuse", "retry", "rewind", "finish");
 
-test("whatever happens to links and answers, what is sent next is the oldest that is open", async () => {
+test("whatever happens to links and answers, the oldest open request is sent next", async () => {
   await fc.assert(
     fc.property(
       fc.array(fc.tuple(event, fc.nat(20)), { minLength: 30, maxLength: 80 }),

@@ -83,7 +83,7 @@ function write(tree: Tree, ...operations: ValueOperation[]): void {
 
 const everything = { from: "", to: undefined };
 
-test("the directory and the cover of a range hold its keys, and a clear takes just those", async () => {
+test("a range's directory and cover hold its keys, and a clear takes just those", async () => {
   const root = "/keys";
   const prefixed = key.map((from) => ({ from, to: `${from}\xff` }));
   const any = fc.record({ from: key, to: fc.option(key, { nil: undefined }) });
