@@ -1,4 +1,4 @@
-/** Runs HBase 2.5 against a door: one master and two region server processes, on local disk. */
+/** Runs HBase 2.6 against a door: one master and two region server processes, on local disk. */
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -100,11 +100,12 @@ async function classPathOf(context: TestContext, { path }: Scratch): Promise<str
     "-B",
     "-f",
     project,
+    "validate",
     "dependency:build-classpath",
     `-Dmdep.outputFile=${file}`,
   ];
   await promisify(execFile)("mvn", words).catch(() => {
-    context.skip("needs Maven, Java, a registry: apt-get install maven default-jdk");
+    context.skip("needs Java 25, Maven 3.10 and a registry");
   });
   return readFileSync(file, "utf8").trim();
 }
