@@ -15,7 +15,7 @@ export class SnapshotEncoder implements SnapshotSink {
   #end = 0;
   readonly #placeOf: ((value: StoredValue) => number) | undefined;
 
-  /** `list` takes the stored values. Without it, the records have all data, and no old revisions. */
+  /** `list` takes the stored values. Without it, records have all data, and no old revisions. */
   constructor(list?: ValueList) {
     this.#placeOf = list && ((value) => 1 + list.placeOf(value));
   }

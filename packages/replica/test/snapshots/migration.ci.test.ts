@@ -6,8 +6,11 @@ import { type Clock, type Log, silentLog, systemClock } from "@meridian/serving"
 import { randomOf } from "@meridian/serving/harness";
 import { Cipher, MemoryDisk, openMemoryStorage, StorageError } from "@meridian/storage";
 import { valueChangesOf } from "@meridian/tree";
+import { SnapshotRecord } from "@meridian/wire";
 import { describe, expect, test } from "vitest";
 import { hasValueFiles } from "../../src/membership/abilities-note.ts";
+import { restoreTree } from "../../src/snapshots/restore-tree.ts";
+import { receiveValues } from "../../src/snapshots/value-transfer.ts";
 import {
   type DiskImage,
   identity,
@@ -98,6 +101,32 @@ test("the snapshot of a finalized member is not rewritten", async () => {
   const disk = await diskWith(form);
   expect(await contentOn(disk, form)).toEqual(whole);
   expect(disk.files().toSorted()).toEqual(Object.keys(images.finalized.files).toSorted());
+});
+
+test("a leader's snapshot from before it was finalized is installed, and migrated", async () => {
+  const form = { image: "plain" } as const;
+  const options = { identity, codec: configurationCodec };
+  const leader = await openMemoryStorage({ ...options, disk: await diskWith(form) });
+  const disk = new MemoryDisk();
+  const storage = await openMemoryStorage({ ...options, disk, create: true });
+  const mark = leader.log.snapshot()!;
+  const list = storage.values.list();
+  await storage.stageSnapshot(mark, receiveValues(leader.readSnapshot(), list), list);
+  const hardState = { term: mark.term, vote: undefined, commitIndex: mark.index };
+  await storage.write({ hardState, entries: [], reset: mark });
+  const tree = await restoreTree(storage, timerless);
+  expect(contentOf({ storage, tree }).present).toEqual(whole.present);
+  await storage.close();
+  expect((await contentOn(disk, form)).present).toEqual(whole.present);
+});
+
+test("values in the form of a leader that is not finalized fail the transfer", async () => {
+  const storage = await openMemoryStorage({ identity, codec: configurationCodec, create: true });
+  async function* arriving() {
+    yield [SnapshotRecord.encode({ listed: { data: Buffer.from("value") } })];
+  }
+  const others = receiveValues(arriving(), storage.values.list());
+  await expect(others.next()).rejects.toThrow("not finalized");
 });
 
 test("values stay readable in parked files while the disk has no room to move them", async () => {
@@ -253,7 +282,9 @@ function contentOf({ storage, tree }: MemberData) {
           revisions.push([name, textOf(before?.data), textOf(after?.data)]);
     at = through;
   }
-  const entries = storage.log.entries(snapshotIndex + 1, storage.log.lastIndex() + 1, Infinity);
+  const end = storage.log.lastIndex() + 1;
+  const entries =
+    end > snapshotIndex + 1 ? storage.log.entries(snapshotIndex + 1, end, Infinity) : [];
   return {
     present: Object.fromEntries(names.map((it) => [it, textOf(tree.get(`${root}/${it}`)?.data)])),
     revisions,

@@ -1,7 +1,7 @@
 import { silentLog } from "@meridian/serving";
 import { type Tree, ViewLostError } from "@meridian/tree";
-import { expect, test } from "vitest";
-import { withAbilities } from "../../src/membership/abilities-note.ts";
+import { expect, test, vi } from "vitest";
+import { hasValueFiles, withAbilities } from "../../src/membership/abilities-note.ts";
 import { type AppliedLog, SnapshotTaker } from "../../src/snapshots/snapshot-taker.ts";
 
 test("a snapshot that is read too slowly is given up, and the member continues", async () => {
@@ -31,6 +31,19 @@ test("no snapshot ends with an entry in whose place another is still stored", ()
   expect(attempts).toBe(0);
   taker.consider(appliedLog(1), 0);
   expect(attempts).toBe(1);
+});
+
+test("a snapshot from before the cluster was finalized says that it has today's form", () => {
+  const parts = options();
+  const save = vi.spyOn(parts.storage, "saveSnapshot");
+  const taker = new SnapshotTaker(
+    parts,
+    () => lostTree(),
+    () => expect.unreachable(),
+  );
+  taker.consider(appliedLog(1), 0);
+  const marked = save.mock.calls.map(([mark]) => hasValueFiles(mark.configuration));
+  expect([hasValueFiles(configuration), marked]).toEqual([false, [true]]);
 });
 
 test("large entries are enough for a snapshot before they are many", () => {

@@ -1,4 +1,3 @@
-import type { Files } from "../medium.ts";
 import { openPage, placeOfPage, type ReadPage } from "../pages/pages.ts";
 import type { Cipher } from "../sealing/cipher.ts";
 
@@ -54,7 +53,12 @@ export function isEarlierPageFile(name: string): boolean {
   return /^(?:note-|pages-\d)/.test(name);
 }
 
-type PageFolder = Pick<Files, "list" | "read" | "remove">;
+/** The part of `Files` that reads and deletes. */
+interface PageFolder {
+  list(): Promise<readonly string[]>;
+  read(name: string): Promise<Buffer | undefined>;
+  remove(name: string): Promise<void>;
+}
 
 /** The pages of one snapshot. */
 interface NotedPages {
