@@ -43,10 +43,8 @@ test("what is no request is refused as by etcd, and others go on", async () => {
   await live.close();
 });
 
-test("a connection outlasts as many cancelled streams as Node allows", async (context) => {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  // Before Node 22.10, a server cannot raise the limit of 1,000.
-  const rounds = major * 100 + minor < 2_210 ? 9 : 50;
+test("a connection outlasts 5,000 cancelled streams", async (context) => {
+  const rounds = 50;
   const live = await openDoors();
   const session = http2.connect(`http://${live.doors[0]?.address ?? ""}`);
   context.onTestFinished(() => live.close());

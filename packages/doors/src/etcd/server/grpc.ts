@@ -50,7 +50,7 @@ export const requestBytesMax: number = 2 * 1024 * 1024;
 const unsentBytesMax = 4 * 1024 * 1024;
 /**
  * The cancelled calls that end a connection: at once, and per second. Go's client cancels a stream
- * whenever its last watch ends. Node.js before 22.10 ignores these, and allows 1,000 and 33.
+ * whenever its last watch ends. Node's defaults are only 1,000 and 33.
  */
 const resetsMax = { streamResetBurst: 10_000, streamResetRate: 1_000 };
 
