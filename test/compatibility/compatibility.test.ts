@@ -1,7 +1,4 @@
-/**
- * Checks that data stored by a release still opens, and that programs and scripts written for it
- * still work. Each fixture was created by that release's servers and client: see `README.md`.
- */
+/** Checks that the data of version 1 opens whole. That release's servers and client wrote it. */
 import { execFileSync, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,10 +9,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { until } from "../system/support/condition.ts";
 import { cleanEnvironment, meridianOk, program } from "../system/support/program.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
-import { clientProgram } from "./client-program.ts";
-import { commandLines } from "./command-lines.ts";
 import { readEverything, type StoredNode } from "./contents.ts";
+import { expectFinalized, identityPath, untilIdentified, withIdentity } from "./finalized.ts";
 import { endpointsOf, writeConfigs } from "./nodes.ts";
+import { Rebuilds } from "./rebuilds.ts";
 
 /** What `write-fixture.ts` recorded. */
 interface Contents {
@@ -27,8 +24,6 @@ interface Contents {
   readonly sessions: { readonly sessions: readonly { readonly session: number }[] };
   readonly quotas: object;
   readonly zones: object;
-  readonly program: object;
-  readonly commands: object[];
 }
 
 const fixture = join(import.meta.dirname, "fixtures/8d1e7d4.tar.gz");
@@ -39,11 +34,13 @@ let contents: Contents;
 let environment: Record<string, string>;
 let west: sdk.Meridian;
 let east: sdk.Meridian;
+let rebuilds: Rebuilds;
 
 beforeAll(async () => {
   scratch = new Scratch("compatibility");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   contents = JSON.parse(readFileSync(join(scratch.path, "contents.json"), "utf8")) as Contents;
+  rebuilds = new Rebuilds(scratch.path);
   const basePort = await claimPorts("servers");
   spawn(process.execPath, [program, ...writeConfigs(scratch.path, basePort)], {
     env: cleanEnvironment(),
@@ -65,9 +62,11 @@ beforeAll(async () => {
     );
     return true;
   });
+  await untilIdentified([west, east]);
 });
 
 afterAll(async () => {
+  rebuilds.close();
   await Promise.allSettled([west.close(), east.close()]);
   await scratch[Symbol.asyncDispose]();
 });
@@ -79,13 +78,29 @@ function isLasting({ path }: { readonly path: string }): boolean {
   return !passing.some((prefix) => path === prefix || path.startsWith(`${prefix}/`));
 }
 
+test("every cluster finalizes by itself, from its nodes' own files", async () => {
+  const env = { ...cleanEnvironment(), ...environment };
+  await expectFinalized({
+    spawn: (line) =>
+      spawn(process.execPath, [program, ...line.split(" ")], {
+        env,
+        stdio: ["ignore", "pipe", "pipe"],
+      }),
+  });
+  expect(rebuilds.nodes).toEqual([]);
+});
+
 test("every node is there with its data and its Stat, in both regions", async () => {
   for (const [region, client] of Object.entries({ "us-west": west, "eu-west": east })) {
     const read = (await readEverything(client)).filter(isLasting);
     const found = new Map(read.map((node) => [node.path, node]));
     const stored = (contents.nodes[region] ?? []).filter(isLasting);
     expect(stored.length).toBeGreaterThan(500);
-    for (const node of stored) expect(found.get(node.path)).toMatchObject(node);
+    for (const node of stored) {
+      const stat = node.path === "/meridian" ? withIdentity(node.stat) : node.stat;
+      expect(found.get(node.path)).toMatchObject({ ...node, stat });
+    }
+    expect(found.delete(identityPath)).toBe(true);
     expect(found.size).toBe(stored.length);
   }
 });
@@ -127,17 +142,4 @@ test("recipes go on with what they stored", async () => {
   expect(mail.text).toBe("to: ada");
   const job = await west.create(`${home}/jobs/job-`, "", { sequential: true });
   expect(job.path).toBe(`${home}/jobs/job-0000000003`);
-});
-
-test("a program written against the first client sees what it saw then", async () => {
-  const root = `${home}/program-of-today`;
-  const seen = await clientProgram(west, west.sibling(), sdk, root);
-  const told = JSON.parse(JSON.stringify(seen).replaceAll(root, "ROOT")) as object;
-  expect(told).toMatchObject(contents.program);
-});
-
-test("command lines have the exit codes and the JSON that they had", async () => {
-  const env = { ...cleanEnvironment(), ...environment };
-  const ends = await commandLines(program, env, `${home}/commands-of-today`);
-  expect(ends).toMatchObject(contents.commands);
 });

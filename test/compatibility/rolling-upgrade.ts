@@ -1,19 +1,18 @@
-/** Upgrades a release one node at a time, while its SDK and its command stay in use. */
+/** Upgrades the last release one node at a time, while its SDK and its command stay in use. */
 import { join } from "node:path";
 
 import * as sdk from "@meridian/client";
 import { expect, type TestContext } from "vitest";
 
+import { typeBlock } from "../system/cluster/incident-page.ts";
 import { base64, Gateway } from "../system/stores/gateway.ts";
 import { until } from "../system/support/condition.ts";
-import {
-  earlierRelease,
-  hasEarlierRelease,
-  type Release as Commit,
-} from "../system/support/earlier-release.ts";
+import { earlierRelease, hasEarlierRelease } from "../system/support/earlier-release.ts";
 import { MixedLoad } from "../system/support/mixed-load.ts";
-import { program } from "../system/support/program.ts";
+import { program, untilEnd } from "../system/support/program.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
+import { expectFinalized } from "./finalized.ts";
+import { Rebuilds } from "./rebuilds.ts";
 import type { Release } from "./version-2/platform.ts";
 import { globalNodes, regionalNode } from "./version-5/configurations.ts";
 import type { Sessions } from "./version-5/contents.ts";
@@ -25,13 +24,12 @@ import { changeZnodes } from "./version-5/zookeeper.ts";
 
 type SceneOf<Kind> = Scene & { readonly platform: Kind };
 
-/** The release from which an upgrade starts, and what its platform holds. */
+/** What the platform of the last release holds. */
 export interface Start<Kind extends SmallPlatform> {
-  readonly commit: Commit;
   /** Returns a platform with a region, without starting it. */
   platformOf(release: Release, folder: string, basePort: number, limits: object): Kind;
   /** Writes the files that the nodes need for their first start. */
-  prepare?(platform: Kind): Promise<void>;
+  prepare(platform: Kind): Promise<void>;
   /** Fills the platform, with at least the contents of version 5. */
   write(platform: Kind): Promise<Sessions>;
   /** Observations that must have the same result after each step. */
@@ -47,14 +45,14 @@ const [primary, secondary, tertiary] = globalNodes;
 /** Ends an operation that hangs. It is no limit for the pause that a restart causes. */
 const deadlineMs = 120_000;
 
-/** Upgrades four nodes under load, takes one back and forth again, and finalizes the upgrade. */
+/** Upgrades four nodes under load, takes each cluster back and forth again, and finalizes the upgrade. */
 export async function expectUpgrade<Kind extends SmallPlatform>(
   context: TestContext,
   start: Start<Kind>,
 ): Promise<void> {
-  const { commit, readings } = start;
-  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
-  const built = earlierRelease(commit);
+  const { readings } = start;
+  context.skip(!hasEarlierRelease(), "needs the last release in the repository's history");
+  const built = earlierRelease();
   const released: Release = {
     program: join(built, "packages/cli/bin/meridian.js"),
     sdk: (await import(join(built, "packages/client/dist/index.js"))) as Release["sdk"],
@@ -63,6 +61,8 @@ export async function expectUpgrade<Kind extends SmallPlatform>(
   await using fleet = await startFleet(scratch, released, start);
   const { platform } = fleet;
   const sessions = await start.write(platform);
+  const rebuilds = new Rebuilds(scratch.path);
+  context.onTestFinished(() => rebuilds.close());
   const west = await platform.connect("us-west");
   const east = await platform.connect("eu-west");
   const scene = { platform, west, sessions };
@@ -80,14 +80,16 @@ export async function expectUpgrade<Kind extends SmallPlatform>(
     await verify(`the upgrade of ${node}`);
   }
   // The way back is open until the upgrade is finalized.
-  await fleet.replace(tertiary, released);
-  await verify("a downgrade");
+  for (const node of [tertiary, regionalNode]) await fleet.replace(node, released);
+  await verify("the way back");
   // The command also compares the digests of members that are at the same index.
   await platform.run("check --for 2s");
-  const operator = await fleet.replace(tertiary, current);
+  const operator = await fleet.replace(regionalNode, current);
+  await expectMixed(operator);
+  await fleet.replace(tertiary, current);
   await start.beforeFinalizing(operator);
   await createAndDelete(operator);
-  await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
+  await finalize(operator);
   await verify("finalizing");
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
 
@@ -101,6 +103,32 @@ export async function expectUpgrade<Kind extends SmallPlatform>(
   expect(await operator.run("store set keys --quota 1GiB")).toContain("of 1073741824");
   await operator.run("store rm moved-keys --delete-data");
   expect(await operator.run("store ls --all")).not.toContain("moved-keys");
+  expect(rebuilds.nodes).toEqual([]);
+
+  for (const node of [regionalNode, tertiary]) {
+    expect(await fleet.refusalOf(node, released)).toContain("was written by a later release");
+  }
+}
+
+/** While a node runs the last release, `status` says so, and the upgrade cannot be finalized. */
+async function expectMixed(operator: SmallPlatform): Promise<void> {
+  await until("status tells of mixed versions", 30_000, async () => {
+    const { stderr } = await untilEnd(operator.spawn("status"));
+    return stderr.includes("mixed versions") || undefined;
+  });
+  expect(await untilEnd(operator.spawn("fleet finalize"))).toMatchObject({ code: 5 });
+}
+
+/** Follows the manual's steps for an upgrade that is not finalized, on a platform of two clusters. */
+async function finalize(operator: SmallPlatform): Promise<void> {
+  await typeBlock("An upgrade is not finalized", 0, async (args) => {
+    const ended = await untilEnd(operator.spawn(args.join(" ")));
+    // The manual's example has one cluster, whose name is `local`.
+    const asInManual = (text: string): string =>
+      text.replace("upgrade of us-west", "upgrade of local").replace("2 clusters", "1 cluster");
+    return { ...ended, stdout: asInManual(ended.stdout), stderr: asInManual(ended.stderr) };
+  });
+  await expectFinalized(operator);
 }
 
 /** The second store has neither the keys nor the history of the first. */
@@ -127,7 +155,7 @@ async function startFleet<Kind extends SmallPlatform>(
   const platformOf = (release: Release) => start.platformOf(release, scratch.path, port, limits);
   const flagsOf = (node: string) => ["--fleet", join(scratch.path, "fleet.yaml"), "--node", node];
   const platform = platformOf(first);
-  await start.prepare?.(platform);
+  await start.prepare(platform);
   const servers = new Map([regionalNode, ...globalNodes].map((node) => [node, platformOf(first)]));
   for (const [node, server] of servers) server.start([], flagsOf(node));
   await servers.get(primary)?.untilServing();
@@ -143,6 +171,13 @@ async function startFleet<Kind extends SmallPlatform>(
         server.run(`fleet ready fleet.yaml --node ${node}`),
       );
       return server;
+    },
+    /** Restarts a node on a release that must exit. Returns what that has printed. */
+    async refusalOf(node: string, release: Release): Promise<string> {
+      await servers.get(node)?.stop();
+      const server = platformOf(release);
+      server.start([], flagsOf(node));
+      return (await until(`${node} exits`, 30_000, () => server.failure)).message;
     },
     [Symbol.asyncDispose]: () => platform.stop(),
   };

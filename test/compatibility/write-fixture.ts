@@ -1,8 +1,7 @@
 /**
  * Creates the fixture for a release: `node write-fixture.ts CHECKOUT ARCHIVE`, where
  * CHECKOUT is a built checkout of the release. Its client writes to its servers. The archive holds
- * their data directories and `contents.json`, which records what readers, a program and command
- * lines observed.
+ * their data directories and `contents.json`, which records what readers observed.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -13,8 +12,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type * as client from "@meridian/client";
 
-import { clientProgram } from "./client-program.ts";
-import { commandLines } from "./command-lines.ts";
 import { readEverything, writeEverything, writeMany } from "./contents.ts";
 import { endpointsOf, writeConfigs } from "./nodes.ts";
 
@@ -51,10 +48,7 @@ const west = await connectTo("us-west");
 const east = await connectTo("eu-west");
 await writeEverything(west, east);
 await writeMany(west);
-const programRoot = "/regions/us-west/program";
-const seen = await clientProgram(west, await connectTo("us-west"), sdk, programRoot);
 ask("quota", "set", "/regions/us-west/jobs", "--nodes", "10");
-const commands = await commandLines(program, env, "/regions/us-west/commands");
 await west.get("/meridian/quotas", { consistency: "strict" });
 const watch = west.watch("/regions/us-west", { recursive: true });
 await watch.ready;
@@ -69,8 +63,6 @@ const contents = {
   sessions: ask("sessions"),
   quotas: ask("quota", "ls"),
   zones: ask("zones"),
-  program: JSON.parse(JSON.stringify(seen).replaceAll(programRoot, "ROOT")) as unknown,
-  commands,
 };
 server.kill("SIGTERM");
 await once(server, "exit");

@@ -68,6 +68,6 @@ function formOf(json: string): unknown {
 
 /** Keys whose values vary between runs, depend on the leader, or are prose. */
 const varying: ReadonlySet<string> = new Set(
-  `token czxid mzxid pzxid index vector address servedBy clients count last
+  `token czxid mzxid pzxid index vector address location servedBy clients count last
   message effects reason weaknesses assumptions broken`.split(/\s+/),
 );

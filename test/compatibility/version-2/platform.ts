@@ -29,7 +29,8 @@ export interface Layout {
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
 
-const version2: Layout = {
+/** The layout of the fixture of version 2. */
+export const version2: Layout = {
   addressOf,
   writeFiles(folder, basePort) {
     writeFleetFile(folder, basePort);
@@ -92,10 +93,15 @@ export class Platform {
     await this.stopNodes();
   }
 
+  /** Freezes the nodes, so that requests to them stay open. Only SIGKILL stops them afterwards. */
+  freeze(): void {
+    this.#server?.kill("SIGSTOP");
+  }
+
   /** Stops the nodes. The sessions of open clients remain in the stored data. */
-  async stopNodes(): Promise<void> {
+  async stopNodes(signal: "SIGKILL" | "SIGTERM" = "SIGTERM"): Promise<void> {
     const server = this.#server;
-    if (server?.kill("SIGTERM") === true) await once(server, "exit");
+    if (server?.kill(signal) === true) await once(server, "exit");
   }
 
   /** Connects a client once its region is serving. `stop` closes it. */

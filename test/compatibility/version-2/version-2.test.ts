@@ -9,6 +9,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { program } from "../../system/support/program.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { expectFinalized, identityPath, untilIdentified, withIdentity } from "../finalized.ts";
+import { Rebuilds } from "../rebuilds.ts";
 import type { Tokens } from "./contents.ts";
 import { observations, openScene, type Scene } from "./observations.ts";
 import { Platform } from "./platform.ts";
@@ -25,11 +27,13 @@ let scratch: Scratch;
 let record: FixtureRecord;
 let platform: Platform;
 let scene: Scene;
+let rebuilds: Rebuilds;
 
 beforeAll(async () => {
   scratch = new Scratch("compatibility-2");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as FixtureRecord;
+  rebuilds = new Rebuilds(scratch.path);
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"));
   // The release reported its us-west backup as valid, although it lacks two eu-west zones.
   const restoreFlags = ["--without", "/invoices", "--without", "/patients"];
@@ -41,14 +45,18 @@ beforeAll(async () => {
   const restored = record.observed["the nodes of the fleet file start from the backup"];
   const { nodes } = restored as { nodes: Record<string, { stat: Partial<Stat> }> };
   nodes["/"]!.stat = { ...nodes["/"]!.stat, numChildren: nodes["/"]!.stat.numChildren! + 2 };
-  // The restored platform generates an identity, which adds a child to /meridian.
-  const { cversion = 0, numChildren = 0, pzxid: _, ...tables } = nodes["/meridian"]!.stat;
-  nodes["/meridian"]!.stat = { ...tables, cversion: cversion + 1, numChildren: numChildren + 1 };
-  const createdAfterRestore = ["/meridian/identity"];
+  // Finalizing generates an identity, and so does a restore.
+  for (const tree of [nodes, ...Object.values(record.observed)] as (typeof nodes)[]) {
+    const tables = tree["/meridian"];
+    if (tables !== undefined) tables.stat = withIdentity(tables.stat);
+  }
+  const createdAfterRestore = [identityPath];
   scene = { ...(await openScene(platform, record.tokens)), restoreFlags, createdAfterRestore };
+  await untilIdentified([scene.west, scene.east]);
 });
 
 afterAll(async () => {
+  rebuilds.close();
   await platform.stop();
   await scratch[Symbol.asyncDispose]();
 });
@@ -57,8 +65,14 @@ test("every recorded observation is repeated", () => {
   expect(Object.keys(observations)).toEqual(Object.keys(record.observed));
 });
 
+test("every cluster finalizes by itself", () => expectFinalized(platform));
+
 test.for(Object.entries(observations))("%s", async ([name, observe]) => {
   // The record went through JSON, which drops keys whose value is undefined.
   const observed: unknown = JSON.parse(JSON.stringify(await observe(scene)));
   expect(observed).toMatchObject(record.observed[name] ?? {});
+});
+
+test("each node has started from its own files", () => {
+  expect(rebuilds.nodes).toEqual([]);
 });

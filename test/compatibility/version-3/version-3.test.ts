@@ -8,6 +8,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { program } from "../../system/support/program.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { expectFinalized } from "../finalized.ts";
+import { Rebuilds } from "../rebuilds.ts";
 import type { Tokens } from "../version-2/contents.ts";
 import type { Scene } from "../version-2/observations.ts";
 import { Platform } from "../version-2/platform.ts";
@@ -20,16 +22,19 @@ let scratch: Scratch;
 let record: { readonly tokens: Tokens; readonly observed: Readonly<Record<string, object>> };
 let platform: Platform;
 let scene: Scene;
+let rebuilds: Rebuilds;
 
 beforeAll(async () => {
   scratch = new Scratch("compatibility-3");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as typeof record;
+  rebuilds = new Rebuilds(scratch.path);
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"), grown);
   scene = await openScene(platform, record.tokens);
 });
 
 afterAll(async () => {
+  rebuilds.close();
   await platform.stop();
   await scratch[Symbol.asyncDispose]();
 });
@@ -38,8 +43,14 @@ test("every recorded observation is repeated", () => {
   expect(Object.keys(observations)).toEqual(Object.keys(record.observed));
 });
 
+test("every cluster finalizes by itself", () => expectFinalized(platform));
+
 test.for(Object.entries(observations))("%s", async ([name, observe]) => {
   // The record went through JSON, which drops keys whose value is undefined.
   const observed: unknown = JSON.parse(JSON.stringify(await observe(scene)));
   expect(observed).toMatchObject(record.observed[name] ?? {});
+});
+
+test("each node has started from its own files", () => {
+  expect(rebuilds.nodes).toEqual([]);
 });

@@ -4,6 +4,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { program } from "../../system/support/program.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { expectFinalized } from "../finalized.ts";
+import { Rebuilds } from "../rebuilds.ts";
 import { commit, type Recorded, unpack } from "./fixture.ts";
 import { forms, openScene, type Scene } from "./observations.ts";
 import { SmallPlatform } from "./small-platform.ts";
@@ -13,16 +15,19 @@ describe.for(Object.entries(forms))("from %s", ([form, { hasRegion, observations
   let record: Recorded;
   let platform: SmallPlatform;
   let scene: Scene;
+  let rebuilds: Rebuilds;
 
   beforeAll(async () => {
     scratch = new Scratch("compatibility-5");
     record = unpack(form, scratch.path);
     const port = await claimPorts("servers");
+    rebuilds = new Rebuilds(scratch.path);
     platform = new SmallPlatform({ program, sdk }, scratch.path, port, { hasRegion });
     scene = await openScene(platform, record.sessions);
   });
 
   afterAll(async () => {
+    rebuilds.close();
     await platform.stop();
     await scratch[Symbol.asyncDispose]();
   });
@@ -32,9 +37,15 @@ describe.for(Object.entries(forms))("from %s", ([form, { hasRegion, observations
     expect(Object.keys(observations)).toEqual(Object.keys(record.observed));
   });
 
+  test("every cluster finalizes by itself", () => expectFinalized(platform));
+
   test.for(Object.entries(observations))("%s", async ([name, observe]) => {
     // The record went through JSON, which drops keys whose value is undefined.
     const observed: unknown = JSON.parse(JSON.stringify(await observe(scene)));
     expect(observed).toMatchObject(record.observed[name] ?? {});
+  });
+
+  test("each node has started from its own files", () => {
+    expect(rebuilds.nodes).toEqual([]);
   });
 });

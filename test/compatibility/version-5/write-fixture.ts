@@ -7,13 +7,11 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { languages } from "../../system/libraries/driver.ts";
 import { Scratch } from "../../system/support/scratch.ts";
 import { archive, basePort, release } from "../version-2/recording.ts";
-import { copyLibraries, verifyCheckout } from "./checkout.ts";
+import { verifyCheckout } from "./checkout.ts";
 import { type Sessions, wholeBackup, writeContents } from "./contents.ts";
 import { commit, type Recorded } from "./fixture.ts";
-import { runProgram } from "./libraries.ts";
 import { type Form, forms, openScene } from "./observations.ts";
 import { SmallPlatform } from "./small-platform.ts";
 
@@ -23,9 +21,8 @@ const packed = new Scratch("fixture").path;
 let nextPort = basePort;
 
 await Promise.all(Object.entries(forms).map(([name, form]) => record(name, form)));
-await recordLibraries();
 const options = ["-C", packed, "--sort=name", "--owner=0", "--group=0"];
-execFileSync("tar", [...options, "-czf", archive, ...Object.keys(forms), "libraries"]);
+execFileSync("tar", [...options, "-czf", archive, ...Object.keys(forms)]);
 process.exit();
 
 function newPlatform(shape: SmallPlatform["shape"]): SmallPlatform {
@@ -56,22 +53,7 @@ async function record(name: string, form: Form): Promise<void> {
   writeRecord(name, observed, sessions);
 }
 
-/** Archives the release's Go and Python libraries, with their programs' output on `small`. */
-async function recordLibraries(): Promise<void> {
-  const folder = join(packed, "libraries");
-  copyLibraries(folder);
-  const platform = newPlatform({ hasRegion: false });
-  cpSync(join(packed, "small"), platform.folder, { recursive: true });
-  await platform.startAll();
-  const observed: Record<string, object> = {};
-  for (const language of languages) {
-    observed[language] = await runProgram(platform, language, folder, `/global/${language}`);
-  }
-  await platform.stop();
-  writeRecord("libraries", observed);
-}
-
-function writeRecord(name: string, observed: Recorded["observed"], sessions: Sessions = {}): void {
+function writeRecord(name: string, observed: Recorded["observed"], sessions: Sessions): void {
   const text = JSON.stringify({ writer, sessions, observed } satisfies Recorded, undefined, 2);
   writeFileSync(join(packed, name, "record.json"), `${text}\n`);
 }

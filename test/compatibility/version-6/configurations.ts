@@ -43,7 +43,8 @@ export function largeLayoutOf(shape: Shape): Layout {
   };
 }
 
-function largeFleetOf(shape: Shape, folder: string, basePort: number): object {
+/** The fleet file of a platform. */
+export function largeFleetOf(shape: Shape, folder: string, basePort: number) {
   const fleet = fleetOf(shape, folder, basePort);
   const doors = { ports: "23380-23399", certificates: join(folder, "keys") };
   const encryption = { keys: join(folder, "keys/node.keys") };

@@ -16,10 +16,7 @@ export interface Marks {
 }
 
 /** The `record.json` of the archive. */
-export interface Recorded extends version5.Recorded, Marks {
-  /** The output of the Go and Python programs, by their version and language. */
-  readonly printed: Readonly<Record<string, Readonly<Record<string, object>>>>;
-}
+export type Recorded = version5.Recorded & Marks;
 
 /** Unpacks the archive, and returns its record. */
 export function unpack(destination: string): Recorded {

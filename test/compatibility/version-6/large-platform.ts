@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { Release } from "../version-2/platform.ts";
-import { hostOf, regionalNode } from "../version-5/configurations.ts";
+import type { Layout, Release } from "../version-2/platform.ts";
+import { hostOf, regionalNode, type Shape } from "../version-5/configurations.ts";
 import { SmallPlatform } from "../version-5/small-platform.ts";
 import { largeLayoutOf, ports, type StoreName } from "./configurations.ts";
 
@@ -10,9 +10,15 @@ import { largeLayoutOf, ports, type StoreName } from "./configurations.ts";
 export class LargePlatform extends SmallPlatform {
   readonly #basePort: number;
 
-  constructor(release: Release, folder: string, basePort: number, limits: object = {}) {
+  constructor(
+    release: Release,
+    folder: string,
+    basePort: number,
+    limits: object = {},
+    layoutOf: (shape: Shape) => Layout = largeLayoutOf,
+  ) {
     const shape = { hasRegion: true, limits };
-    super(release, folder, basePort, shape, largeLayoutOf(shape));
+    super(release, folder, basePort, shape, layoutOf(shape));
     this.#basePort = basePort;
   }
 

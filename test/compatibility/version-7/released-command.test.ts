@@ -47,6 +47,6 @@ test("it clones, backs up and restores stores, which keep their settings", async
   }
   await released("access test user:a read /stores/s");
   expect(JSON.parse(await today("store ls -o json"))).toMatchObject({
-    stores: [3_600_000, 1_000].map((retentionMs) => ({ autoCompaction: { retentionMs } })),
+    stores: ["clone", "s"].map((name) => ({ name, autoCompaction: { retentionMs: 1_000 } })),
   });
 });

@@ -1,40 +1,23 @@
 /** Fleet files from an earlier release still configure the same nodes. */
-import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { readNodeConfig } from "@meridian/server/config";
 import { expect, test } from "vitest";
 
+import { unpackEarlierFiles } from "../../compatibility/earlier-files.ts";
 import { until } from "../support/condition.ts";
-import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
-import { meridianOk, root } from "../support/program.ts";
+import { meridianOk } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
-const release = "da7fc5aa";
-const shown = (path: string): string =>
-  execFileSync("git", ["show", `${release}:${path}`], { cwd: root, encoding: "utf8" });
-
-test.for([
-  ["docs/operating/fleet-file.md", "plain: accept\nencryption: { keys: '/keys/{region}' }\n"],
-  ["deploy/examples/patterns/by-geography.yaml", "limits: { streamsMax: 9 }\n"],
-] as const)(
+test.for(["fleets/page", "fleets/by-geography"] as const)(
   "the fleet in %s differs only in what a literal address binds",
-  async ([path, more], { skip }) => {
-    skip(!hasEarlierRelease(release), `needs commit ${release} in the repository's history`);
+  async (fleet) => {
     await using scratch = new Scratch("earlier-fleets");
-    const text = shown(path);
-    writeFileSync(
-      join(scratch.path, "fleet.yaml"),
-      more + (/```yaml\n(.*?)```/s.exec(text)?.[1] ?? text),
-    );
-    const earlier = join(earlierRelease(release), "packages/cli/bin/meridian.js");
     const cwd = scratch.path;
-    execFileSync(process.execPath, [earlier, "fleet", "render", "--to", "then"], {
-      cwd,
-      stdio: "pipe",
-    });
+    // The folder `then` has what the release has rendered from `fleet.yaml`.
+    unpackEarlierFiles(fleet, cwd);
     await meridianOk(["fleet", "render", "--to", "now"], { cwd });
     const configs = (folder: string) =>
       readdirSync(join(cwd, folder, "config")).map((name) => {

@@ -1,24 +1,24 @@
-/** Go and Python programs print the same at today's servers as at those of version 6. */
+/** Go and Python programs print the same at today's servers as at those of the last release. */
 import { join } from "node:path";
 
 import * as sdk from "@meridian/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { runProgram } from "../../compatibility/version-5/libraries.ts";
-import { type Recorded, unpack } from "../../compatibility/version-6/fixture.ts";
-import { LargePlatform } from "../../compatibility/version-6/large-platform.ts";
+import { type Recorded, unpack } from "../../compatibility/version-7/fixture.ts";
+import { programs, runProgram } from "../../compatibility/version-7/libraries.ts";
+import { TokenPlatform } from "../../compatibility/version-7/token-platform.ts";
 import { program, root } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { languages } from "./driver.ts";
 
 let scratch: Scratch;
 let record: Recorded;
-let platform: LargePlatform;
+let platform: TokenPlatform;
 
 beforeAll(async () => {
   scratch = new Scratch("last-release-programs");
   record = unpack(scratch.path);
-  platform = new LargePlatform({ program, sdk }, scratch.path, await claimPorts("servers"));
+  platform = new TokenPlatform({ program, sdk }, scratch.path, await claimPorts("servers"));
   await platform.startAll();
 });
 
@@ -28,19 +28,12 @@ afterAll(async () => {
 });
 
 describe.for(languages)("in %s", (language) => {
-  // `released-programs` runs the program of version 5 with the current library.
-  test.for([
-    { version: "version-5", library: "released" },
-    { version: "version-6", library: "released" },
-    { version: "version-6", library: "current" },
-  ])(
-    "the program of $version has its results with the $library library",
-    async ({ version, library }) => {
-      const checkout = library === "released" ? join(scratch.path, "libraries") : root;
-      const folder = join(root, "test/compatibility", version);
-      const path = `/global/${version}-${language}-${library}`;
-      const output = await runProgram(platform, language, checkout, path, folder);
-      expect(output).toEqual(record.printed[version]?.[language]);
-    },
-  );
+  test.for(
+    programs.flatMap((name) => ["released", "current"].map((library) => ({ name, library }))),
+  )("the program $name has its results with the $library library", async ({ name, library }) => {
+    const checkout = library === "released" ? join(scratch.path, "libraries") : root;
+    const path = `/global/${name}-${language}-${library}`;
+    const output = await runProgram(platform, name, language, checkout, path);
+    expect(output).toEqual(record.printed[name]?.[language]);
+  });
 });

@@ -5,14 +5,14 @@ import { expectUpgrade } from "../../compatibility/rolling-upgrade.ts";
 import {
   writeEarlierContents,
   writeLaterContents,
-} from "../../compatibility/version-6/contents.ts";
-import { LargePlatform } from "../../compatibility/version-6/large-platform.ts";
-import { readings } from "../../compatibility/version-6/observations.ts";
+} from "../../compatibility/version-7/contents.ts";
+import { TokenPlatform } from "../../compatibility/version-7/token-platform.ts";
+import { readings } from "../../compatibility/version-7/observations.ts";
 
 test("stores, sessions, large values and old revisions outlast the upgrade", async (context) => {
   await expectUpgrade(context, {
-    commit: "c81346fd",
-    platformOf: (release, folder, port, limits) => new LargePlatform(release, folder, port, limits),
+    platformOf: (release, folder, port, limits) =>
+      new TokenPlatform(release, folder, port, { limits }),
     prepare: (platform) => platform.writeSecrets(),
     async write(platform) {
       const sessions = await writeEarlierContents(platform);

@@ -8,7 +8,7 @@ import { root } from "./program.ts";
 export const lastRelease = "c81346fd";
 
 /** The releases that tests build: the last one, and 0.5.0, whose nodes and SDKs are refused. */
-export type Release = typeof lastRelease | "b59ce3dc" | "da7fc5aa";
+export type Release = typeof lastRelease | "b59ce3dc";
 
 const modules = join(root, "node_modules");
 

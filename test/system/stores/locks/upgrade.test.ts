@@ -1,4 +1,4 @@
-/** Locks and leases of both doors and the SDK, from the last release to this one and back. */
+/** Locks and leases of both doors and the SDK, through an upgrade, the way back, and finalizing. */
 import { join } from "node:path";
 
 import * as sdk from "@meridian/client";
@@ -36,6 +36,14 @@ import { StorePlatform, threeNodes } from "../store-platform.ts";
 
 const seed = 1;
 const regions = Object.keys(threeNodes.processes);
+/** The process and the region of a second cluster, which has one voter. */
+const apart = "sa";
+const plan = {
+  ...threeNodes,
+  regions: { [apart]: { voters: 1 } },
+  processes: { ...threeNodes.processes, [apart]: [`${apart}-1`] },
+  hasGlobalDoors: true,
+};
 const [keys, znodes] = ["/stores/keys", "/stores/znodes"];
 /** The timeout of the sessions that must outlast all restarts: the most that a door grants. */
 const lastingMs = 40_000;
@@ -48,14 +56,14 @@ test("locks and leases pass the judge during an upgrade and the way back", async
   context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
   const built = earlierRelease();
   const released = join(built, "packages/cli/bin/meridian.js");
-  await using platform = await StorePlatform.start(threeNodes, released);
+  await using platform = await StorePlatform.start(plan, released);
   await using clients = await openClients(platform, built);
   const { operator } = clients;
   const log = new Log(keys);
   const mark = async () =>
     (await operator.create("/global/mark", "", { sequential: true })).receipt;
   const start = (await mark()).position;
-  using reader = new HistoryReader(platform.endpoints, start, (entry) => log.add(entry));
+  using reader = new HistoryReader(globalEndpointsOf(platform), start, (entry) => log.add(entry));
   using locks = new Recorder(join(platform.scratch.path, "locks.jsonl"));
   using counters = new Recorder(join(platform.scratch.path, "counters.jsonl"));
   const [findings, waits] = [new Findings(), new Waits()];
@@ -89,6 +97,9 @@ test("locks and leases pass the judge during an upgrade and the way back", async
   await renewLeasesLate(clients.gateway(), findings);
   await advance("on this release");
   await replaceNodes(platform, released, (node) => advance(`taking back ${node}`));
+  await replaceNodes(platform, program, () => Promise.resolve());
+  await until("the upgrade is finalized", 30_000, () => platform.must("fleet", "finalize"));
+  await advance("finalized");
 
   expect(await sessionsNow()).toEqual(sessions);
   await crew.stops();
@@ -127,13 +138,17 @@ function expectJudgeToFail(locks: Recorder, counters: Recorder): void {
   ]);
 }
 
-/** Restarts the followers and then the leader, so that it leads members of the other release. */
+/** Restarts the region, the followers and then the leader, so that it leads the other release. */
 async function replaceNodes(
   platform: StorePlatform,
   release: string,
   afterEach: (node: string) => Promise<void>,
 ): Promise<void> {
   platform.program = release;
+  await platform.stop(apart, "SIGTERM");
+  platform.run(apart);
+  await until(`${apart} serves`, 40_000, () => platform.must("sync", `/regions/${apart}`));
+  await afterEach(`${apart}, the region`);
   for (const left = new Set(regions); left.size > 0;) {
     const leader = await leaderOf(platform);
     const region = [...left].find((it) => it !== leader) ?? leader;
@@ -146,8 +161,13 @@ async function replaceNodes(
   }
 }
 
-/** Waits until all nodes respond and follow one leader. Returns the leader's region. */
-function leaderOf({ endpoints }: StorePlatform): Promise<string> {
+function globalEndpointsOf(platform: StorePlatform): readonly string[] {
+  return platform.endpoints.filter((it) => !it.startsWith(`${platform.hostOf(`${apart}-1`)}:`));
+}
+
+/** Waits until all global voters respond and follow one leader. Returns the leader's region. */
+function leaderOf(platform: StorePlatform): Promise<string> {
+  const endpoints = globalEndpointsOf(platform);
   return until("all nodes follow one leader", 40_000, async () => {
     const statuses = endpoints.map(async (address) => {
       const channel = openChannel(address);
@@ -167,7 +187,7 @@ async function openClients(platform: StorePlatform, built: string) {
   const [etcd, zookeeper] = [await doorsOf("keys", "etcd"), await doorsOf("znodes", "zookeeper")];
   const programs = await buildPrograms();
   const released = (await import(join(built, "packages/client/dist/index.js"))) as typeof sdk;
-  const { endpoints } = platform;
+  const endpoints = globalEndpointsOf(platform);
   const [opened, sessions] = [[] as Disposable[], [] as sdk.Meridian[]];
   const own = <T extends Disposable>(client: T): T => {
     opened.push(client);
@@ -200,7 +220,7 @@ async function openClients(platform: StorePlatform, built: string) {
 
 type Clients = Awaited<ReturnType<typeof openClients>>;
 
-/** Three locks with a counter each. The SDKs share theirs with clientv3 and with kazoo. */
+/** Four locks with a counter each. The SDKs share theirs with clientv3 and with kazoo. */
 async function lockTasks(clients: Clients, records: Records): Promise<readonly Task[]> {
   const ofDoor = (library: Library): Contender => {
     const locker = clients.driver(library);
@@ -213,7 +233,9 @@ async function lockTasks(clients: Clients, records: Records): Promise<readonly T
     return { locker, store: { ...ofNodes(locker), name: `the ${release} SDK` } };
   };
   const fenced = (contender: Contender): Contender => ({ ...contender, hasTokens: true });
-  for (const directory of [`${keys}/etcd`, `${znodes}/zookeeper`, `${znodes}/sdk`])
+  const regional = `/regions/${apart}`;
+  const directories = [`${keys}/etcd`, `${znodes}/zookeeper`, `${znodes}/sdk`, `${regional}/apart`];
+  for (const directory of directories)
     await clients.operator.create(`${directory}/count`, "", { parents: true });
   const contenders = {
     "/etcd": [fenced(ofDoor("clientv3")), fenced(ofDoor("clientv3")), await ofSdk("current", keys)],
@@ -223,6 +245,7 @@ async function lockTasks(clients: Clients, records: Records): Promise<readonly T
       fenced(await ofSdk("released", znodes)),
       ofDoor("kazoo"),
     ],
+    "/apart": [fenced(await ofSdk("current", regional)), fenced(await ofSdk("released", regional))],
   };
   return Object.entries(contenders).flatMap(([path, all]) => counterTasks(path, all, records));
 }

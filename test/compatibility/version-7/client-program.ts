@@ -1,6 +1,6 @@
 /**
- * A program written against the client of the first release. Do not adapt it to later clients: its
- * result is recorded in the fixture and must not change.
+ * A program written against the SDK of 0.6.0. Do not adapt it to later SDKs: its result
+ * is recorded in the fixture and must not change.
  */
 import type * as client from "@meridian/client";
 import type { Meridian, MeridianError, Receipt } from "@meridian/client";

@@ -1,4 +1,4 @@
-// A program written for the Go library of version 5. Do not adapt it to later libraries: its
+// A program written for the Go library of 0.6.0. Do not adapt it to later libraries: its
 // output is recorded in the fixture.
 package main
 

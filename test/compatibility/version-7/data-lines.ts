@@ -1,13 +1,14 @@
 /**
- * Command lines as used by scripts written for the first release, and their output. Do not adapt
- * them to later versions: exit codes and JSON are recorded in the fixture.
+ * Command lines for znodes, as scripts written for 0.6.0 use them. Do not adapt them to later
+ * versions: exit codes and JSON are recorded in the fixture.
  */
-import { execFile } from "node:child_process";
+import { untilEnd } from "../../system/support/program.ts";
+import type { Platform } from "../version-2/platform.ts";
 
 /** The result of a command line. */
-export interface CommandEnd {
+interface CommandEnd {
   readonly line: string;
-  readonly code: number;
+  readonly code: number | null;
   /** Stdout, parsed if it is JSON. Values that vary between runs are replaced by their types. */
   readonly output: unknown;
 }
@@ -40,7 +41,7 @@ const lines: readonly string[] = [
   "delete ROOT/made -o json",
   "delete ROOT/made/so --version 0 -o json",
   "watch ROOT --timeout 1 --count 1",
-  "lock ROOT/lock --name me -- sh -c exit\u00a07",
+  "lock ROOT/lock --name me -- sh -c exit\t7",
   "elect ROOT/lead --session-timeout 5000 -- true",
   "quota set ROOT --nodes 100 --bytes 1MiB -o json",
   "quota ls ROOT -o json",
@@ -53,31 +54,17 @@ const lines: readonly string[] = [
   "frobnicate",
 ];
 
-/** Runs all lines in order with the given program, against the given platform. */
-export async function commandLines(
-  program: string,
-  environment: NodeJS.ProcessEnv,
+/** Runs all lines in order, below a root that must not exist yet. */
+export async function runDataLines(
+  platform: Platform,
   root: string,
 ): Promise<readonly CommandEnd[]> {
   const ends: CommandEnd[] = [];
   for (const line of lines) {
-    const args = line.split(" ").map((word) => word.replace("ROOT", root).replace("\u00a0", " "));
-    const { code, stdout } = await run([program, ...args], environment);
+    const { code, stdout } = await untilEnd(platform.spawn(line.replace("ROOT", root)));
     ends.push({ line, code, output: formOf(stdout.replaceAll(root, "ROOT")) });
   }
   return ends;
-}
-
-function run(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-): Promise<{ readonly code: number; readonly stdout: string }> {
-  return new Promise((resolve) => {
-    const child = execFile(process.execPath, args, { env }, (error, stdout) => {
-      resolve({ code: typeof error?.code === "number" ? error.code : 0, stdout });
-    });
-    child.stdin?.end();
-  });
 }
 
 function formOf(stdout: string): unknown {
