@@ -45,7 +45,7 @@ export function revocationOf(asked: {
  * left unchanged.
  * @throws {MeridianError} BAD_ARGUMENTS if the entry is not valid, or names the caller's or a
  * node's identity and is not forced; PERMISSION_DENIED if the caller lacks the admin role;
- * UNSUPPORTED until an upgrade is finalized; otherwise the same errors as `Meridian.set`.
+ * otherwise the same errors as `Meridian.set`.
  */
 export function revokeCertificate(
   client: TableClient,

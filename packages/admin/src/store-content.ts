@@ -53,8 +53,6 @@ const partLeasesMax = 2_000;
 const nodeBytes = 256;
 const attemptsMax = 20;
 const retryMs = 500;
-/** Release 0.5.0 drops a step that it does not know, and refuses the empty request with this. */
-const unknownStep = /(?:a step|`step`) is required$/;
 
 /**
  * Makes content that of a store, and returns the store once it serves it.
@@ -89,31 +87,21 @@ export async function sendContent(content: StoreContent, options: SendingOptions
 }
 
 /**
- * Has the servers check content as `sendContent` would, and changes nothing. Returns false if a
- * server has a release that cannot do so.
+ * Has the servers check content as `sendContent` would, and changes nothing.
  * @throws {MeridianError} what `sendContent` would throw before its commit.
  */
-export async function checkContent(
-  content: StoreContent,
-  options: SendingOptions,
-): Promise<boolean> {
+export async function checkContent(content: StoreContent, options: SendingOptions): Promise<void> {
   const { protocol, revision, sequenceGaps } = content;
   const begin = { protocol, revision, sequenceGaps, create: options.create };
   const byId = new Map(content.leases.map((it) => [it.id, it]));
-  try {
-    let { progress } = await take({ check: { begin } }, options);
-    for (const { nodes, leases } of partsOf(content)) {
-      // The servers have not kept the leases of earlier parts.
-      const owners = new Set(nodes.flatMap(({ lease = "" }) => byId.get(lease) ?? []));
-      const part = { nodes, leases: [...leases, ...owners] };
-      // oxlint-disable-next-line no-await-in-loop -- each check needs the last one's progress
-      ({ progress } = await take({ check: { part, progress } }, options));
-      options.onProgress?.("checking", progress?.nodes ?? 0);
-    }
-    return true;
-  } catch (error) {
-    if (error instanceof MeridianError && unknownStep.test(error.description)) return false;
-    throw error;
+  let { progress } = await take({ check: { begin } }, options);
+  for (const { nodes, leases } of partsOf(content)) {
+    // The servers have not kept the leases of earlier parts.
+    const owners = new Set(nodes.flatMap(({ lease = "" }) => byId.get(lease) ?? []));
+    const part = { nodes, leases: [...leases, ...owners] };
+    // oxlint-disable-next-line no-await-in-loop -- each check needs the last one's progress
+    ({ progress } = await take({ check: { part, progress } }, options));
+    options.onProgress?.("checking", progress?.nodes ?? 0);
   }
 }
 

@@ -75,30 +75,22 @@ test("nodes that a region loses at once are one event", () => {
   ]);
 });
 
-test("what a node told stays known when it is down, and older nodes are named", async () => {
+test("what a node told stays known when it is down", async () => {
   let isUp = true;
   const asked: number[] = [];
   const fleet = new FleetEvents({
     sinceMs: 0,
-    openChannel: (address) => ({
+    openChannel: () => ({
       close: () => undefined,
       events({ after = 0 }) {
-        if (address === "old") {
-          return Promise.reject(
-            Object.assign(new Error("no such method"), { code: "UNSUPPORTED" }),
-          );
-        }
         if (!isUp) return Promise.reject(new Error("down"));
         asked.push(after);
         return Promise.resolve({ events: [event({})], last: 7, node: "a", cluster: "us" });
       },
     }),
   });
-  const nodes = [
-    { node: "a", address: "new" },
-    { node: "b", address: "old" },
-  ];
-  expect(await fleet.look(nodes)).toMatchObject({ unreachable: [], older: ["b"] });
+  const nodes = [{ node: "a", address: "new" }];
+  expect(await fleet.look(nodes)).toMatchObject({ unreachable: [] });
   await fleet.look(nodes);
   expect(asked).toEqual([0, 7]);
   isUp = false;

@@ -158,7 +158,7 @@ const cases: Readonly<Record<string, Case>> = {
     unready: "a3",
     says: ["a3 is 25 s behind a"],
   },
-  "a follower of an earlier release that is far behind": {
+  "a follower that is far behind, and reports no age": {
     said: { a1: { commitIndex: 20_100 }, a3: { ageMs: 0 } },
     bad: "a3",
     says: ["a3 is 20000 entries behind a"],

@@ -10,14 +10,12 @@ const answers = {
   retired: { retireKey: () => ({ standing: "retired", currentKey }) },
   absent: { retireKey: () => ({ standing: "absent" }) },
   current: { retireKey: () => ({ standing: "current", currentKey: key }) },
-  "earlier release": {},
   "full disk": { retireKey: () => Promise.reject(new MeridianError("CHANGE_EARLY", "no room")) },
 } satisfies Record<string, Partial<AdminHandlers>>;
 
 test.each([
   ["absent", false, 0],
   ["current", true, 5],
-  ["earlier release", null, 8],
   ["full disk", null, 8],
 ] as const)("a key is retired only if every member says so: %s", async (other, needed, code) => {
   const written = collectOutput(() => undefined);

@@ -41,15 +41,3 @@ test("what is refused is named and left out, and what was deleted meanwhile is e
   expect(told.mock.calls).toEqual([["meridian: cannot list /a: refused\n"]]);
   await expect(subtreeOf(client, "/a", {})).rejects.toThrow("refused");
 });
-
-test("the root of another zone is read at its own home", async () => {
-  const lists: Record<string, string> = { "/n": "z", "/n/z": "k" };
-  const children = (path: string) => {
-    const child = { name: lists[path], stat: { numChildren: 0 } };
-    return Promise.resolve({ children: [child], stat: { numChildren: 1 } });
-  };
-  const client = { children, get: () => Promise.resolve({ data: "own" }) } as unknown as Meridian;
-  const { list } = await subtreeOf(client, "/n", { withData: true }, (path) => path.slice(0, 4));
-  expect(list.names).toEqual(["z", "z/k"]);
-  expect(list.children[0]).toMatchObject({ data: "own", stat: { numChildren: 1 } });
-});

@@ -136,7 +136,7 @@ export function optionsOf(platform: Platform): DashboardOptions {
 }
 
 /**
- * A fleet that never changes, in which apac-3 runs an earlier release. `done` collects the targets
+ * A fleet that never changes, in which apac-3 reports no vitals. `done` collects the targets
  * of actions.
  */
 export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform {
@@ -148,7 +148,7 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
     },
     membership: () => Promise.resolve({ heldBy: "", members: [] }),
     look: () => Promise.resolve(fleet),
-    events: () => Promise.resolve({ events, unreachable: fleet.unreachable, older: ["apac-3"] }),
+    events: () => Promise.resolve({ events, unreachable: fleet.unreachable }),
     startChecks: () =>
       Promise.resolve({
         score,

@@ -74,7 +74,7 @@ test("a silent node, a restart and a pause in polling are gaps, and an idle node
   expect(down.chart({}, 0, 5_000).lines).toMatchObject([{ memoryBytes: [null] }]);
 });
 
-test("a node of an earlier release has a request rate, but no other rate and no disk", () => {
+test("a node without vitals has a request rate, but no other rate and no disk", () => {
   const [first, second] = [5, 10].map((at) => ({ "a-1": { ...usage(at), vitals: undefined } }));
   const none = [null, null];
   expect(recorded({ 5: first!, 10: second! }).chart({}, 0, 10_000).lines).toMatchObject([

@@ -47,7 +47,7 @@ async function open(fleet: FleetStatus, width = 1280): Promise<Page> {
   const served = await serveDashboard(
     optionsOf({
       ...platform,
-      events: () => Promise.resolve({ events: [fullEvent], unreachable: [], older: [] }),
+      events: () => Promise.resolve({ events: [fullEvent], unreachable: [] }),
       questions: { ...platform.questions, stores: () => Promise.resolve({ stores: [] }) },
     }),
   );

@@ -41,9 +41,8 @@ export async function* followEvents(
       throw new MeridianError("REGION_UNAVAILABLE", `${self.node} is stopping`);
     const nodes = topology().map((it) => ({ node: it.node, address: addressFor(it, self.region) }));
     // oxlint-disable-next-line no-await-in-loop -- each poll begins where the last has ended
-    const { events, refusal, ...missing } = await fleet.look(nodes);
+    const { events, refusal, unreachable } = await fleet.look(nodes);
     if (refusal !== undefined) throw refusal;
-    const unreachable = [...missing.unreachable, ...missing.older];
     const fresh = news.in(events).filter((event) => kind === "" || event.kind === kind);
     if (fresh.length === 0 && unreachable.join() !== toldUnreachable) yield { unreachable };
     for (let from = 0; from < fresh.length; from += eventsPerMessageMax) {

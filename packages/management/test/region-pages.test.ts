@@ -60,10 +60,10 @@ test("a silent region is named, unless the call needs it", async () => {
   await expect(mergedPage(listsOf({ a: silence, b: [1] }), first)).rejects.toBe(silence);
 });
 
-test("a region of an earlier release does not pass for a silent one", async () => {
-  const older = new MeridianError("UNSUPPORTED", "unknown method");
-  await expect(mergedPage(listsOf({ a: [1], b: older }), { limit: 0, after: "" })).rejects.toBe(
-    older,
+test("a region that refuses does not pass for a silent one", async () => {
+  const refusal = new MeridianError("UNSUPPORTED", "unknown method");
+  await expect(mergedPage(listsOf({ a: [1], b: refusal }), { limit: 0, after: "" })).rejects.toBe(
+    refusal,
   );
 });
 

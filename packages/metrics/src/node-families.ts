@@ -350,7 +350,7 @@ function servingFamilies(status: NodeStatus): readonly Family[] {
     },
     {
       name: "meridian_strangers_total",
-      help: "Alias of meridian_misdirected_requests_total.",
+      help: "Deprecated: use meridian_misdirected_requests_total.",
       type: "counter",
       samples: misdirected,
     },

@@ -40,7 +40,7 @@ export function settingsOf(
   return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
 }
 
-/** Leaves the default out, because older releases cannot read a table with this key. */
+/** Leaves the default out, so that equal policies have equal entries. */
 function strictReadsAfter({ strictReads }: ZoneChange): object {
   return { strictReads: strictReads === "owner" ? undefined : strictReads };
 }
@@ -138,7 +138,6 @@ export function edgeAfter(
   change: EdgeSettings,
 ): EdgeSettings {
   const edge = change.edge ?? (own ?? above)?.edge ?? "mirror";
-  // Servers that run older releases cannot read a table with this key.
   return edge === "mirror" ? {} : { edge };
 }
 

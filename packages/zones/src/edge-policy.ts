@@ -35,7 +35,7 @@ export function parseEdge(
 export interface EdgeConsumer {
   /**
    * The subtrees of `on-demand` zones that the edge copies. If absent, it copies such zones
-   * completely, as edges running earlier releases do.
+   * completely.
    */
   readonly parts?: readonly string[];
 }

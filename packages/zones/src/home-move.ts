@@ -6,16 +6,16 @@ import type { MovedHome } from "./settings.ts";
  * the move completes or is cancelled.
  */
 export interface Moving {
-  /** The new home. The present one means that the zone is only closed, for a change of policy. */
+  /** The new home. In old data, the present one means that a client has only closed the zone. */
   readonly to: string;
-  /** Identifies the attempt, so that a client does not end a later attempt by mistake. */
+  /** Identifies the attempt, so that a member does not end a later attempt by mistake. */
   readonly id: string;
   /**
    * Whether the move created this zone from a template. If the move is cancelled, the zone is
    * deleted.
    */
   readonly isNew?: boolean;
-  /** Whether the servers drive the move. If absent, a client from an earlier release drives it. */
+  /** Set for every move but a takeover. Without it, a leader of 0.6.0 waits before it joins. */
   readonly isDriven?: boolean;
   /**
    * Whether a takeover is comparing the copies. A region with this table acknowledges no more

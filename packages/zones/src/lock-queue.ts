@@ -40,8 +40,7 @@ const rankDigits = 20;
  * The rule by which contenders take turns at a lock or an election, for the SDK and the servers.
  *
  * Apart from `turns`, it reads only the ends of each subqueue and the contender ahead of a place.
- * A tree answers with just those, and a server of an earlier release with all children. Both lists
- * give the same results.
+ * A tree answers with just those. A list of all children gives the same results.
  */
 export class LockQueue<Child extends QueueChild> {
   readonly #subqueues = new Map<Subqueue, { readonly rank: string; readonly child: Child }[]>();

@@ -46,7 +46,7 @@ export function parseResidency(
   const fault = faultOfResidency(residency, zone);
   if (fault !== undefined) return fault;
   const next = fields.get("nextResidency");
-  // A released client keeps the key when it names another residency, which then counts.
+  // A written table may keep the key while it names another residency, which then counts.
   const isNext = isListOfNames(next) && next.every((it) => residency.includes(it));
   return { residency, ...(outside && { outside }), ...(isNext && { nextResidency: next }) };
 }

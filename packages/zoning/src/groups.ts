@@ -66,7 +66,6 @@ export class Groups {
     change: Parameters<typeof changeCluster>[1],
     options: OperationOptions,
   ): Promise<RegionChange> {
-    // Servers of an earlier release would take the request for the removal of that region.
     if (this.#context.directory.regions.includes(change.region)) {
       throw invalidArgument("a group cannot have the name of a region", change.region);
     }

@@ -2,6 +2,7 @@
 import { zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { Stage, writerRegions } from "../writers/stage.ts";
+import { writeOldTable } from "../zones/old-table.ts";
 import { groupIn } from "./plans.ts";
 
 async function staged(elsewhere = "us-west") {
@@ -173,8 +174,8 @@ test("the servers reopen an eventual zone that was left closed", async () => {
   const zones = await done(client.zones.list());
   const moving = { to: "", id: "1" };
   const closed = zones.map((it) => (it.prefix === "/shared" ? { ...it, moving } : it));
-  await done(client.set(zonesPath, JSON.stringify(closed)));
-  await stage.scene.run(20_000);
+  await writeOldTable(stage, closed);
+  await stage.scene.run(2_000);
   expect(await done(client.zones.list())).toEqual(zones);
   await done(client.create("/shared/k"));
 });
@@ -186,8 +187,8 @@ test("the servers reopen a zone whose client died while it was closed", async ()
   const closed = zones.map((it) =>
     it.home === "red" ? { ...it, moving: { to: "red", id: "1" } } : it,
   );
-  await done(client.set(zonesPath, JSON.stringify(closed)));
-  await stage.scene.run(20_000);
+  await writeOldTable(stage, closed);
+  await stage.scene.run(2_000);
   expect(await done(client.zones.list())).toEqual(zones);
   expect(lock.lost.aborted).toBe(false);
   await done(lock.release());

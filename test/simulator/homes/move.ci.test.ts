@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { Counter } from "../platform/counter.ts";
 import { Stage, writerRegions } from "../writers/stage.ts";
+import { writeOldTable } from "../zones/old-table.ts";
 import { ZoneWork } from "./work.ts";
 
 const root = "/carts/n";
@@ -149,19 +150,25 @@ test("the zone of one region moves out of its template, or stays if that fails",
   expect((await stage.done(west.set("/regions/us-west/a", "4"))).stat.version).toBe(3);
 });
 
-test("the servers end a move that a client of an earlier release has left alone", async () => {
-  const stage = await stageWith(10);
-  const { client } = stage.client("apac");
-  const before = await stage.done(client.zones.list());
-  const moving = { to: "eu-west", id: "1", isNew: true };
-  const sealed = { prefix: "/regions/us-west", consistency: "regional", home: "us-west", moving };
-  await stage.done(client.set("/meridian/zones", JSON.stringify([...before, sealed])));
-  const zone = () => stage.done(client.zones.show("/regions/us-west"));
-  await stage.scene.run(10_000);
-  expect(await zone()).toMatchObject({ home: "us-west", moving });
-  await stage.scene.run(10_000);
-  expect(await zone()).toMatchObject({ home: "eu-west", moved: { from: "us-west" } });
-});
+test.each([false, true])(
+  "a move in old data ends, with its leader killed: %s",
+  async (isKilled) => {
+    const stage = await stageWith(10);
+    const { client } = stage.client("apac");
+    const before = await stage.done(client.zones.list());
+    const moving = { to: "eu-west", id: "1", isNew: true };
+    const sealed = { prefix: "/regions/us-west", consistency: "regional", home: "us-west", moving };
+    await writeOldTable(stage, [...before, sealed]);
+    const tier = stage.group("global");
+    if (isKilled) {
+      tier.crash(tier.names[0]!);
+      await tier.boot(tier.names[0]!);
+    }
+    await stage.scene.run(8_000);
+    const zone = () => stage.done(client.zones.show("/regions/us-west"));
+    expect(await zone()).toMatchObject({ home: "eu-west", moved: { from: "us-west" } });
+  },
+);
 
 test("a zone that a move made ends if the move fails after its caller has died", async () => {
   const stage = await stageWith(11);

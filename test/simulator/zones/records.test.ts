@@ -66,6 +66,7 @@ test("a written table changes policies, and no record of a move", async () => {
     saved,
     { moved: undefined },
     { moving: { to: c, id: "past", isDriven: true } },
+    { moving: { to: c, id: "past" } },
     { copiedBy: [c] },
     { stores: { "/z": c } },
   ]) {

@@ -28,8 +28,6 @@ export interface FleetEventList {
   readonly events: readonly FleetEvent[];
   /** Nodes that did not respond. */
   readonly unreachable: readonly string[];
-  /** Nodes that run an older release, which does not record events. */
-  readonly older: readonly string[];
   /** The permission error, if any node denied the caller access to its events. */
   readonly refusal?: Error | undefined;
 }
@@ -59,15 +57,14 @@ export class FleetEvents {
     nodes: readonly { readonly node: string; readonly address: string }[],
   ): Promise<FleetEventList> {
     const answers = await Promise.all(nodes.map((node) => this.#ask(node)));
-    const named = (answer: string): readonly string[] =>
-      nodes.flatMap(({ node }, index) => (answers[index] === answer ? [node] : []));
     const seen = [...this.#known].flatMap(([node, { events }]) => {
       return [...events.values()].map((event): SeenEvent => ({ ...event, node }));
     });
     const refusal = answers.find((answer) => answer instanceof Error);
-    const unreachable = named("silent");
-    const older = named("older");
-    return { events: mergeEvents(seen), unreachable, older, refusal };
+    const unreachable = nodes.flatMap(({ node }, index) =>
+      answers[index] === "silent" ? [node] : [],
+    );
+    return { events: mergeEvents(seen), unreachable, refusal };
   }
 
   /**
@@ -88,7 +85,7 @@ export class FleetEvents {
   async #ask(place: {
     readonly node: string;
     readonly address: string;
-  }): Promise<"told" | "silent" | "older" | Error> {
+  }): Promise<"told" | "silent" | Error> {
     const { sinceMs } = this.#options;
     const known = this.#known.get(place.node) ?? { last: 0, events: new Map<string, IEvent>() };
     const channel = this.#options.openChannel(place.address);
@@ -103,8 +100,7 @@ export class FleetEvents {
       this.#known.set(place.node, known);
       return "told";
     } catch (error) {
-      const { code } = error as { readonly code?: unknown };
-      return refusalIn(error) ?? (code === "UNSUPPORTED" ? "older" : "silent");
+      return refusalIn(error) ?? "silent";
     } finally {
       channel.close();
     }

@@ -132,7 +132,7 @@ function memberStanding(status: IStatusResponse): Standing {
 function edgeStanding(status: IStatusResponse): Standing {
   const { node, cluster, appliedIndex, mirrors } = status;
   if (appliedIndex === 0) return ["behind", pending(status, `the edge ${node} has no mirror yet`)];
-  // An earlier release reports no age of its own. No mirror is newer than the stream that feeds it.
+  // An age of 0 is none. No mirror is newer than the stream that feeds it.
   const ages = status.ageMs > 0 ? [status.ageMs] : mirrors.map(({ stalenessMs }) => stalenessMs);
   if (ages.length === 0) {
     return ["behind", { verdict: "unknown", reason: `the edge ${node} does not report its age` }];

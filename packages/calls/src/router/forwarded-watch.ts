@@ -17,13 +17,7 @@ import {
   type WatchStream,
 } from "@meridian/transport";
 import { type IWatch, type IWatchResponse, MeridianError } from "@meridian/wire";
-import {
-  forwardedCall,
-  isUnavailable,
-  isUnimplemented,
-  olderMember,
-  type RouterLinks,
-} from "./forwarder.ts";
+import { forwardedCall, isUnavailable, type RouterLinks } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 
 /** A caller's watch, and the clusters that can serve it. */
@@ -63,8 +57,6 @@ export class ForwardedWatch implements LoneWatch {
   readonly #watch: Holding;
   /** Counts the events that the caller has not read, while they are few. */
   readonly #output: Holding;
-  /** The last cluster with a member whose release takes no forwarded calls. */
-  #older: string | undefined;
 
   constructor(route: WatchRoute, view: NodeView, links: RouterLinks) {
     this.#route = route;
@@ -135,7 +127,6 @@ export class ForwardedWatch implements LoneWatch {
     const { others, clock } = this.#links;
     const { clusters, path } = this.#route;
     let failure = new MeridianError("REGION_UNAVAILABLE", `no known region holds ${path}`);
-    let moved: Refusal | undefined;
     for (const cluster of clusters) {
       const deadlineAtMs = clock.nowMs() + openingMs;
       const bounds = { deadlineAtMs, signal: this.#over.signal, isRepeatable: true, isRead: true };
@@ -149,13 +140,11 @@ export class ForwardedWatch implements LoneWatch {
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
         if (!isUnavailable(error.code) && error.code !== "MOVED") throw error;
-        if (this.#older === cluster) moved ??= this.#view.redirectOlder(cluster);
         const why = `${cluster} does not serve ${path} yet: ${error.description}`;
         failure = error.code === "MOVED" ? new MeridianError("REGION_UNAVAILABLE", why) : error;
       }
     }
-    if (moved === undefined) throw failure;
-    this.close(moved);
+    throw failure;
   }
 
   /** Resolves with a member's first message, from which on that member serves the watch. */
@@ -177,10 +166,7 @@ export class ForwardedWatch implements LoneWatch {
         onClose: (error) => {
           connection.release();
           this.#over.signal.removeEventListener("abort", cancel);
-          if (stopLooks === undefined) {
-            if (isUnimplemented(error)) this.#older = member.cluster;
-            return reject(isUnimplemented(error) ? olderMember(member) : (error ?? lost(member)));
-          }
+          if (stopLooks === undefined) return reject(error ?? lost(member));
           stopLooks();
           const isGone =
             error instanceof MeridianError && (isSilence(error) || isUnavailable(error.code));

@@ -101,7 +101,6 @@ export class Forwarder {
     const kind = kindOf(request, sending);
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     const lane = request.sessionCall && "renewals";
-    let isOlder = false;
     let sent = 0;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
       if (!isRead && isUnwanted(operation, ticket)) return { ...this.refused(left), isFinal: true };
@@ -118,9 +117,6 @@ export class Forwarder {
         };
         if (ticket !== undefined) requireFate(reply, ticket);
         return this.#checked(reply, member, cluster, isRead);
-      } catch (error) {
-        isOlder ||= isUnimplemented(error);
-        throw isUnimplemented(error) ? olderMember(member) : error;
       } finally {
         this.openCount -= 1;
         release();
@@ -132,8 +128,7 @@ export class Forwarder {
       if (!(error instanceof MeridianError)) throw error;
       const refused = this.refused(isRead ? error : inDoubt(error));
       if (!isUnavailable(codeOf(refused))) return refused;
-      if (!isOlder) return isSilent() ? this.#givenUp(cluster, error) : refused;
-      return { ...this.refused(this.#view.redirectOlder(cluster)), isFinal: true };
+      return isSilent() ? this.#givenUp(cluster, error) : refused;
     }
   }
 
@@ -215,16 +210,6 @@ export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
 /** Whether a cluster did not take an operation, because it has no leader or was not reached. */
 export function isUnavailable(code: MeridianErrorCode | undefined): boolean {
   return code === "NOT_LEADER" || code === "GLOBAL_UNAVAILABLE" || code === "REGION_UNAVAILABLE";
-}
-
-/** Whether a call failed because its method does not exist in the member's release. */
-export function isUnimplemented(error: unknown): boolean {
-  return error instanceof MeridianError && error.code === "UNSUPPORTED";
-}
-
-/** An error that passes a member of an earlier release by. */
-export function olderMember({ node }: ClusterMember): MeridianError {
-  return new MeridianError("NOT_LEADER", `${node} runs a release that takes no forwarded calls`);
 }
 
 /** A write that was sent and got no answer in time may have been applied. */

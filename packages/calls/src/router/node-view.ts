@@ -80,11 +80,6 @@ export class NodeView {
     return this.redirect(why, owner);
   }
 
-  /** Sends the caller to a cluster that cannot be forwarded to. */
-  redirectOlder(cluster: string): Refusal {
-    return this.redirect(`${cluster} runs a release that takes no forwarded calls`, cluster);
-  }
-
   /** A refusal that names the members of the cluster to call instead. */
   redirect(why: string, cluster: string): Refusal {
     const addresses = this.#topology()

@@ -187,7 +187,7 @@ async function ask(
   );
   if (marks.isEmpty) return reply;
   const { cluster: source, zonesVersion } = reply.servedBy;
-  // An earlier release reports no version, and neither does a refusal that shows no data.
+  // A refusal that shows no data reports no version.
   if (!marks.outdates(policy, zonesVersion || undefined)) return reply;
   const isOfOwner =
     request.consistency === Consistency.STRICT ||

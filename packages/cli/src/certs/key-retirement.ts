@@ -79,7 +79,6 @@ async function ask(address: string, key: string, options: RetireKeyOptions): Pro
   } catch (error) {
     const { code, message } = failureOf(error);
     if (code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED") throw error;
-    const reason = code === "UNSUPPORTED" ? "its release cannot retire keys: upgrade it" : message;
-    return { needed: null, standing: "unknown", reason, setAside: [] };
+    return { needed: null, standing: "unknown", reason: message, setAside: [] };
   }
 }

@@ -36,7 +36,7 @@ export async function revoke(owner: string | undefined, options: RevokeOptions):
   const { reason, force } = options;
   if (force !== true) checkPlatform(target);
   let checked: Promise<void> | undefined;
-  /** Only the command knows its own certificate, and a node of an earlier release checks less. */
+  /** Only the command knows its own certificate. */
   const check = (): Promise<void> =>
     (checked ??= force ? Promise.resolve() : checkLockout(target, options));
   const list = await withAdminOrSdk(

@@ -39,7 +39,6 @@ are unaffected until then. To cancel a migration, delete the copy.`,
     "migrate follow etcd://10.0.0.8:2379 --region us-west",
     "migrate follow zookeeper://10.0.0.7:2181/app /regions/us-west/app",
   ])
-    .alias("start")
     .option(...overwriteFlag)
     .option(...acceptOpenFlag)
     .addHelpText(
@@ -75,7 +74,6 @@ function addCutover(migrate: Command): void {
     "migrate cutover etcd://10.0.0.8:2379 --region us-west",
     "migrate cutover zookeeper://10.0.0.7:2181 --region us-west --yes",
   ])
-    .alias("cut-over")
     .option(...overwriteFlag)
     .option(...acceptOpenFlag)
     .option("--yes", "confirm that all writers to the source have stopped; do not prompt")

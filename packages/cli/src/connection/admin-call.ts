@@ -1,5 +1,5 @@
 import type { Meridian } from "@meridian/client";
-import { hasCode, isMeridianError } from "@meridian/input";
+import { isMeridianError } from "@meridian/input";
 import type { Channel } from "@meridian/transport";
 import type { AdminService, Encodable, Method } from "@meridian/wire";
 
@@ -33,7 +33,7 @@ export async function withAdmin<T>(
 
 /**
  * Like `withAdmin`, but if that node cannot serve the call, `direct` takes the same steps through
- * the SDK. The node may run an earlier release, be cut off, or be outside a zone's residency.
+ * the SDK. The node may be cut off, or be outside a zone's residency.
  */
 export function withAdminOrSdk<T>(
   options: DataOptions,
@@ -47,8 +47,7 @@ export function withAdminOrSdk<T>(
       if (node.status === "fulfilled") return await callAt(node.value, near, work);
     } catch (error) {
       // After these refusals, no step has an unknown outcome.
-      if (!hasCode(error, "UNSUPPORTED") && !(isMeridianError(error) && error.retryable))
-        throw error;
+      if (!isMeridianError(error) || !error.retryable) throw error;
     }
     return await direct(meridian);
   });

@@ -3,7 +3,6 @@ import { line, visibleLines } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { askTopology, directoryOf } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { dataText, encodeData, isoTime, statJson, statText } from "./format.ts";
@@ -67,9 +66,8 @@ export async function ls(path: string, options: ListOptions): Promise<ExitCode> 
   }
   return await withAnswer(options, async (meridian) => {
     const asked = { ...freshness(options), withStats, withData, limit, startAfter };
-    const directory = recursive && (await directoryOf(await askTopology(options)));
-    const listing = directory
-      ? subtreeOf(meridian, path, asked, (at) => directory.zones.policyOf(at).prefix)
+    const listing = recursive
+      ? subtreeOf(meridian, path, asked)
       : meridian.children(path, asked).then((all) => ({ list: all, isPartial: false }));
     const { list, isPartial } = await reading(options.consistency, listing);
     if (output === "text") noteGaps(list);

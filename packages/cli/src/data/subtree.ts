@@ -1,5 +1,3 @@
-import { posix } from "node:path";
-
 import type { ChildList, ChildrenOptions, Meridian } from "@meridian/client";
 
 import { failureOf } from "../failure/report.ts";
@@ -18,30 +16,21 @@ export interface Subtree {
 /**
  * Lists a node's descendants. Nodes are read separately, so the result is not a consistent
  * snapshot. Subtrees that the caller may not read, or that are unavailable, are omitted.
- * `zoneAt` names the zone of a path: earlier releases list an empty node for the root of another.
  * @throws {MeridianError} when the node itself cannot be listed.
  */
 export async function subtreeOf(
-  meridian: Pick<Meridian, "children" | "get">,
+  meridian: Pick<Meridian, "children">,
   path: string,
   options: ChildrenOptions,
-  zoneAt: (path: string) => string = () => "/",
 ): Promise<Subtree> {
   const asked = { ...options, withStats: true };
   const top = await meridian.children(path, asked);
   const base = path === "/" ? "" : path;
   const found = new Map(top.children.map((child) => [child.name, child]));
-  const beginsZone = (name: string): boolean => {
-    return zoneAt(`${base}/${name}`) !== zoneAt(posix.dirname(`${base}/${name}`));
-  };
   let isPartial = false;
   const below = async (name: string): Promise<ChildList["children"]> => {
     try {
-      const { children, stat } = await meridian.children(`${base}/${name}`, asked);
-      if (beginsZone(name)) {
-        const own = options.withData ? await meridian.get(`${base}/${name}`, options) : undefined;
-        found.set(name, { name, stat, data: own?.data });
-      }
+      const { children } = await meridian.children(`${base}/${name}`, asked);
       return children.map((child) => ({ ...child, name: `${name}/${child.name}` }));
     } catch (error) {
       const { code, message } = failureOf(error);
@@ -54,7 +43,7 @@ export async function subtreeOf(
     }
   };
   for (let level = top.children; level.length > 0;) {
-    const parents = level.filter(({ name, stat }) => stat?.numChildren !== 0 || beginsZone(name));
+    const parents = level.filter(({ stat }) => stat?.numChildren !== 0);
     const next: ChildList["children"][number][] = [];
     for (let at = 0; at < parents.length; at += concurrency) {
       const some = parents.slice(at, at + concurrency);

@@ -23,8 +23,6 @@ type Outcome = { readonly node: string } & (
   | { readonly level: null; readonly error: string }
 );
 
-const earlierRelease = "its release sets the log level only at its start; upgrade it";
-
 /**
  * `meridian log-level`: shows or changes the level of each node. Exits with code 8 (partial) if the
  * level of one is not known.
@@ -63,8 +61,7 @@ function chosenOf(
 
 function reported({ node, status, error }: NodeView): Outcome {
   if (status === undefined) return { node, level: null, error: failureOf(error).message };
-  const level = status.logLevel;
-  return level === "" ? { node, level: null, error: earlierRelease } : { node, level };
+  return { node, level: status.logLevel };
 }
 
 /** Without a level, the node returns to that of its configuration. */
@@ -84,8 +81,8 @@ async function change(
     );
     return { node, ...(answer as ISetLogLevelResponse) };
   } catch (error) {
-    const { code, message, exitCode } = failureOf(error);
+    const { message, exitCode } = failureOf(error);
     if (exitCode === exitCodes.denied) throw error;
-    return { node, level: null, error: code === "UNSUPPORTED" ? earlierRelease : message };
+    return { node, level: null, error: message };
   }
 }

@@ -31,11 +31,7 @@ export async function diff(
     stores: () =>
       callStores("stores", { withRemoved: true }, choice).then(
         (answer) => (answer as IStoresResponse).stores,
-        (error: unknown) => {
-          const { code, message } = failureOf(error);
-          // A release without this method has no stores.
-          return code === "UNSUPPORTED" && !message.includes("upgrade") ? [] : message;
-        },
+        (error: unknown) => failureOf(error).message,
       ),
   });
   for (const text of notes) note(text);

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 import { counted, hasCode } from "@meridian/input";
-import type { IStore, IStoresResponse } from "@meridian/wire";
+import type { IStore } from "@meridian/wire";
 
 import type { DataOptions } from "../data/options.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -49,16 +49,16 @@ export async function remove(name: string, options: RemoveOptions): Promise<Exit
 
 /** Describes the store to the operator, and returns its id once the deletion is confirmed. */
 async function confirmedId(name: string, options: RemoveOptions): Promise<string> {
-  const { store } = await plan(name, options);
+  const store = await plan(name, options);
   await confirmLoss(name, `this deletes store ${name} and its data: ${holdingsOf(store)}`);
   return store.id;
 }
 
 async function tellPlan(name: string, options: RemoveOptions): Promise<ExitCode> {
-  const { store, isChecked } = await plan(name, options);
+  const store = await plan(name, options);
   const { deleteData = false } = options;
   if (options.output === "json")
-    await printJson({ ...jsonOf(store), dryRun: true, isChecked, deleteData });
+    await printJson({ ...jsonOf(store), dryRun: true, isChecked: true, deleteData });
   else {
     await print(
       `dry run: store ${name} would be removed, ${fateOfData(store, options)}\n` +
@@ -68,19 +68,10 @@ async function tellPlan(name: string, options: RemoveOptions): Promise<ExitCode>
   return exitCodes.ok;
 }
 
-/** Has the servers check a removal. Those of release 0.5.0 can only describe the store. */
-async function plan(name: string, options: RemoveOptions) {
+/** Has the servers check a removal, and describe the store. */
+async function plan(name: string, options: RemoveOptions): Promise<IStore> {
   const { deleteData = false } = options;
-  try {
-    const store = (await callStores("planStoreRemoval", { name, deleteData }, options)) as IStore;
-    return { store, isChecked: true };
-  } catch (error) {
-    if (!hasCode(error, "UNSUPPORTED")) throw error;
-    note("warning: the servers are too old to check a removal, so it may be refused");
-    const request = { name, withRemoved: deleteData };
-    const { stores } = (await callStores("stores", request, options)) as IStoresResponse;
-    return { store: stores[0] as IStore, isChecked: false };
-  }
+  return (await callStores("planStoreRemoval", { name, deleteData }, options)) as IStore;
 }
 
 function fateOfData({ root }: IStore, { deleteData }: RemoveOptions): string {

@@ -63,9 +63,9 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
     ];
     const source = await announce(meridian, read, { root: target.root, losses }, options);
     if (options.dryRun) {
-      const isChecked = await check(meant, source, options);
+      await check(meant, source, options);
       const now = await contentOfStore(meridian, name, readingOptions(options));
-      return await tellPlan(source, now, isChecked, options);
+      return await tellPlan(source, now, options);
     }
     const facts = factsOf(source);
     if (shouldAsk(options)) {
@@ -113,7 +113,8 @@ export async function create(
     if (privacy) note(privacy.sentence);
     const target = { name, create: desired };
     if (!dryRun) return await tellCreated(await send(target, source, options), options);
-    return await tellPlan(source, undefined, await check(target, source, options), options);
+    await check(target, source, options);
+    return await tellPlan(source, undefined, options);
   });
 }
 
@@ -148,14 +149,13 @@ async function announce(
 async function tellPlan(
   source: Announced,
   now: Source | undefined,
-  isChecked: boolean,
   { output }: SourceOptions,
 ): Promise<ExitCode> {
   const difference = differenceOf(source, now);
   const facts = factsOf(source);
   const ephemerals = now?.skipped ?? 0;
   if (output === "json")
-    await printJson({ dryRun: true, isChecked, source: facts, ...difference, ephemerals });
+    await printJson({ dryRun: true, isChecked: true, source: facts, ...difference, ephemerals });
   else {
     const lines = (["created", "changed", "deleted"] as const).flatMap((kind) => {
       const keys = difference[kind].slice(0, listedMax);

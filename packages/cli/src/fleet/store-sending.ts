@@ -47,15 +47,9 @@ export async function send(
   }
 }
 
-/** Has the servers check what `send` would send. Returns false, with a note, if they cannot. */
-export async function check(
-  target: Target,
-  content: Content,
-  options: DataOptions,
-): Promise<boolean> {
-  if (await checkContent(content, sendingOptions(target, content, options))) return true;
-  note("warning: the servers are too old to check a dry run, so the real run may be refused");
-  return false;
+/** Has the servers check what `send` would send. */
+export function check(target: Target, content: Content, options: DataOptions): Promise<void> {
+  return checkContent(content, sendingOptions(target, content, options));
 }
 
 /** Keeps the servers from choosing the port of a store that they never had. */

@@ -56,11 +56,7 @@ export async function tellCreated(store: IStore, options: CreateOptions): Promis
     await printConnection(store);
   }
   warnOfDoorless(store, store.home);
-  if (retentionText(settingsOf(options).autoCompaction) === "off" || store.autoCompaction)
-    return tellFaults([store]);
-  const cause = "a node of an earlier release has ignored --auto-compaction-retention";
-  const fault = `${cause}: run \`meridian store set\` once the upgrade is finalized`;
-  return tellFaults([{ ...store, faults: [...store.faults, fault] }]);
+  return tellFaults([store]);
 }
 
 /** `meridian store ls`. Exits with code 8 if a door is missing, or a home is silent. */
@@ -91,7 +87,7 @@ const columns: readonly Column<IStore>[] = [
   { head: "HEALTH", cell: (it) => (it.state === "removed" ? "-" : healthText(it.health)) },
 ];
 
-/** A store without doors has no health, nor has one on servers of an earlier release. */
+/** A store without doors has no health. */
 function figuresOf({ health, facts }: IStore): IStoreData | IStoreFacts | undefined {
   return health?.data ?? facts;
 }

@@ -43,8 +43,8 @@ export async function events(choice: EventsChoice, output: Output): Promise<Exit
   for (const text of missing(found)) note(text);
   if (choice.follow === true) return await follow(look, found, output);
   const list = found.events.map(jsonOf);
-  const { unreachable, older } = found;
-  if (output === "json") await printJson({ events: list, unreachable, older });
+  const { unreachable } = found;
+  if (output === "json") await printJson({ events: list, unreachable });
   else if (list.length > 0) await print(table(head, found.events.map(rowOf)));
   else await print("no events in this period\n");
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
@@ -75,13 +75,8 @@ async function follow(
   }
 }
 
-function missing({ unreachable, older }: FleetEventList): readonly string[] {
-  return [
-    ...unreachable.map((node) => `${node} is not responding: its events may be missing`),
-    ...(older.length === 0
-      ? []
-      : [`${older.join(", ")}: this release does not record events; upgrade to see them`]),
-  ];
+function missing({ unreachable }: FleetEventList): readonly string[] {
+  return unreachable.map((node) => `${node} is not responding: its events may be missing`);
 }
 
 function jsonOf({ toMs, evidence, ...event }: FleetEvent): object {

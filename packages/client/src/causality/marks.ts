@@ -15,9 +15,9 @@ const pendingPrefix = `${markSign}pending/`;
  * What a causal token says beside its positions, because no position of a zone's home implies it:
  * the version of the zone table, and the provisional writes that the home may still lack.
  *
- * Each mark is encoded as a position whose index only grows. So the libraries and earlier releases,
- * which keep the highest index of each name, merge marks correctly without knowing them. Pending
- * writes have twice their index, and one more once the token's position at their home covers them.
+ * Each mark is encoded as a position whose index only grows. So the libraries, which keep the
+ * highest index of each name, merge marks correctly without knowing them. Pending writes have twice
+ * their index, and one more once the token's position at their home covers them.
  */
 export class Marks {
   readonly #marks = new PositionMap();

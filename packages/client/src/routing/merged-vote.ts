@@ -34,7 +34,7 @@ export function withState(request: DraftRequest, { consistency }: ZonePolicy): D
 
 /**
  * Merges the responding regions' values, as every region eventually would. Returns undefined if a
- * region returns no merge state, as with older servers and reads other than `get`.
+ * region returns no merge state, as for reads other than `get`.
  */
 export function mergedVote(votes: readonly Vote[], policy: ZonePolicy): Vote | undefined {
   const { conflict, priority } = policy;

@@ -102,8 +102,8 @@ export class Handover {
     this.#driver = driver;
     this.#base = this.#entries();
     const step = this.#stepTo(entriesOf(utf8Text(table)));
-    const { entries, ranges, tables } = step;
-    this.#first = isOwn ? step : this.#stepTo(withPresentMoves(entries, ranges, tables));
+    const { entries, tables } = step;
+    this.#first = isOwn ? step : this.#stepTo(withPresentMoves(entries, tables));
     if (!isOwn) refuseMisfit(forgottenMoves(driver.member.tree, this.#first));
     const given = parseZones(utf8Text(table));
     const [wasStrict, isStrict] = step.tables.map(

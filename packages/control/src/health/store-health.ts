@@ -58,7 +58,7 @@ export class PlatformReports {
       if (report?.id === store.id) reports.push({ ...report, node });
       else if (own !== undefined) gaps.push({ node, reason: "has not heard of the store" });
       else if (isSilent) gaps.push({ node, reason: "is not responding" });
-      else gaps.push({ node, reason: "has a release that does not report on stores" });
+      else gaps.push({ node, reason: "does not report on stores" });
     }
     return storeHealth(store, reports, gaps, true);
   }

@@ -21,8 +21,8 @@ import { checkStore, isStoreZone } from "./store-moves.ts";
 
 /** Maximum time that a caller waits for the next step before receiving a response anyway. */
 const stepMaxMs = 2_000;
-/** A client from an earlier release drives the move itself, and gives up within this time. */
-const clientMaxMs = drainMaxMs + 5_000;
+/** A takeover is driven by the member that has sealed the zone, and ends within this time. */
+const takeoverMaxMs = drainMaxMs + 5_000;
 /** Maximum number of runs whose outcome a caller can still query. */
 const runsMax = 1_024;
 
@@ -48,10 +48,10 @@ export class ZoneMoves {
     const seenAtMs = new Map<string, number>();
     for (const zone of member.tree.zonesInForce) {
       if (zone.moving === undefined) continue;
-      const { id, isDriven = false } = zone.moving;
+      const { id, isLost = false } = zone.moving;
       const sinceMs = this.#seenAtMs.get(id) ?? nowMs;
       seenAtMs.set(id, sinceMs);
-      if (isDriven || nowMs - sinceMs > clientMaxMs) this.#join(zone);
+      if (!isLost || nowMs - sinceMs > takeoverMaxMs) this.#join(zone);
     }
     this.#seenAtMs = seenAtMs;
   }

@@ -4,10 +4,7 @@ import type { Seen } from "./state.ts";
 
 /** How long a failover summary stays on the page. */
 const newsMs = 900_000;
-/**
- * Elections this close are one pause. A leader that ends sooner may have served no write, and a
- * node of an earlier release dates an election only from its own timeout, which is up to 5.2 s.
- */
+/** Elections this close are one pause. A leader that ends sooner may have served no write. */
 const togetherMs = 6_000;
 
 /**

@@ -11,7 +11,7 @@ const hourMs = 3_600_000;
 
 /** The events page: all events, with a filter. */
 export function Events({ seen }: { readonly seen: Seen }): JSX.Element {
-  const { events, view, older } = seen;
+  const { events, view } = seen;
   const [filter, setFilter] = useState<EventFilter>({});
   const shown = filterEvents(events, filter);
   const choice = (field: keyof EventFilter, values: readonly string[]): JSX.Element => (
@@ -45,9 +45,6 @@ export function Events({ seen }: { readonly seen: Seen }): JSX.Element {
         <span class="quiet">{`${shown.length} of ${events.length}`}</span>
       </div>
       <EventBand events={shown} nowMs={view.atMs} />
-      {older.length === 0 ? null : (
-        <p class="quiet">{`The release on ${older.join(", ")} does not record events.`}</p>
-      )}
       <TimeLine events={shown} seen={seen} isWhole />
     </section>
   );

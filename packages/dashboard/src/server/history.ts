@@ -2,7 +2,7 @@ import type { FleetStatus, NodeView, StoreHealth } from "@meridian/admin";
 import { type LatencyBucket, percentileMs, sumBuckets } from "./latency.ts";
 import { type StoreLines, storeLines, type StoreSamples, storeSamples } from "./store-samples.ts";
 
-/** The counters of a node since it started. Nodes of earlier releases report no `vitals`. */
+/** The counters of a node since it started. */
 export interface NodeUsage {
   readonly uptimeMs: number;
   readonly operations: readonly { readonly count: number }[];

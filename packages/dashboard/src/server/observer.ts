@@ -50,8 +50,6 @@ export interface Observation {
   readonly checks: readonly string[];
   /** The most recent events and all ongoing ones, newest first. */
   readonly events: readonly FleetEvent[];
-  /** Nodes whose release is too old to record events. */
-  readonly older: readonly string[];
   /** Nodes that did not supply their events in the last poll. */
   readonly unheard: readonly string[];
   /** Why the platform refuses to list its events, if it does. */
@@ -80,7 +78,7 @@ export class FleetPoller {
   #looking: Promise<Observation> | undefined;
   #checks: Promise<ObservedChecks | undefined> | undefined;
   #running: ObservedChecks | undefined;
-  #found: FleetEventList = { events: [], unreachable: [], older: [] };
+  #found: FleetEventList = { events: [], unreachable: [] };
   #view: View | undefined;
   #checked: CheckedSpan | undefined;
   #strictReads = 0;
@@ -155,7 +153,6 @@ export class FleetPoller {
       error,
       checks,
       events: newestFirst.filter(({ toMs }, index) => index < eventsMax || toMs === undefined),
-      older: this.#found.older,
       unheard: this.#found.unreachable,
       eventsRefusal: this.#found.refusal?.message,
       score: this.#running?.score,

@@ -21,7 +21,6 @@ import {
 import { retryOf, type Runtime } from "../runtime.ts";
 import { nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
 import type { SessionNode, Dialer } from "./clusters.ts";
-import { OlderNode } from "./older-node.ts";
 
 /** Callbacks for a session's events in one cluster. */
 export interface StreamEvents {
@@ -117,7 +116,6 @@ export class ClusterStream {
   #events: StreamEvents;
   #state: State = { kind: "seeking" };
   #ending: Ending | undefined;
-  #older: OlderNode | undefined;
   /** Why the latest member did not open the session. */
   #refusal: IError | undefined = silent.toWire();
   /** The member that this round of hellos has last left without waiting for its answer. */
@@ -159,8 +157,17 @@ export class ClusterStream {
 
   /** Queues a request and takes ownership of it. `flush` sends it. */
   submit(request: Encodable<IRequest>, settle: Settle): void {
-    if (this.#older === undefined) this.#submit(request, settle);
-    else this.#older.submit(request, settle);
+    const id = request.id ?? this.#options.nextId();
+    const sequence = isWrite(request) ? (this.#lastSequence += 1) : 0;
+    const open = {
+      request: Object.assign({}, request, { id, sequence }),
+      settle,
+      writesBefore: this.#lastSequence,
+      isAnswered: false,
+    };
+    this.#open.set(id, open);
+    if (sequence > 0) this.#writes.push(open);
+    this.#unsent.push(open.request);
   }
 
   /**
@@ -276,7 +283,7 @@ export class ClusterStream {
   /** A read that is sent again must not see a later write of the session. */
   get #mayResume(): boolean {
     const { mayResume, clock } = this.#options;
-    if (mayResume === undefined || this.#isInParts || this.#older !== undefined) return false;
+    if (mayResume === undefined || this.#isInParts) return false;
     if (this.#ending !== undefined) return clock.nowMs() < this.#ending.byMs;
     const read = [...this.#open.values()].find(({ request }) => !request.sequence && !request.ping);
     const isOvertaken = read !== undefined && read.writesBefore < this.#lastSequence;
@@ -356,20 +363,6 @@ export class ClusterStream {
     return node.attend?.({ limitMs, waitedMs, isCostly, answerWithinMs, onSilent });
   }
 
-  #submit(request: Encodable<IRequest>, settle: Settle): void {
-    const id = request.id ?? this.#options.nextId();
-    const sequence = isWrite(request) ? (this.#lastSequence += 1) : 0;
-    const open = {
-      request: Object.assign({}, request, { id, sequence }),
-      settle,
-      writesBefore: this.#lastSequence,
-      isAnswered: false,
-    };
-    this.#open.set(id, open);
-    if (sequence > 0) this.#writes.push(open);
-    this.#unsent.push(open.request);
-  }
-
   #take(member: Member, frame: IServerFrame): void {
     try {
       this.#onFrame(member, frame);
@@ -421,12 +414,6 @@ export class ClusterStream {
     this.jumps = welcome.jumps;
     if (isResumed) return this.#ending === undefined ? this.flush() : this.goodbye();
     this.#lastSequence = welcome.appliedSequence + sequenceGap;
-    if (!welcome.hasWholeReads) {
-      this.#older = new OlderNode((request, settle) => {
-        this.#submit(request, settle);
-        queueMicrotask(() => this.flush());
-      });
-    }
     this.#events.welcome(welcome);
   }
 
@@ -452,7 +439,6 @@ export class ClusterStream {
   }
 
   #tell(events: readonly IWatchEvents[]): void {
-    this.#older?.note(events);
     if (this.#state.kind !== "closed") this.#events.events(events);
   }
 
@@ -471,7 +457,7 @@ export class ClusterStream {
   }
 
   #settle(open: Open, response: IResponse): void {
-    if (!this.#isInParts || this.#older !== undefined) this.#open.delete(response.id);
+    if (!this.#isInParts) this.#open.delete(response.id);
     open.isAnswered = true;
     // Do not retain the data of an idle client's last write in memory.
     while (this.#writes[0]?.isAnswered === true) this.#writes.shift();

@@ -41,7 +41,7 @@ export class ClientIdentities {
     this.#login = new SaslLogin(accounts);
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
     const { subject = "", identities = [] } = owner ?? {};
-    // Stored ACLs and access rules have either spelling, and earlier releases know only the second.
+    // Stored ACLs and access rules have either spelling.
     const spellings = new Set([owner?.zookeeperName() ?? "", subject]);
     for (const name of spellings) if (name !== "") this.proved.push(`x509:${name}`);
     this.proved.push(...identities);

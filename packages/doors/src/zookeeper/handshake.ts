@@ -48,8 +48,8 @@ export function readGreeting(
     secret,
     timeoutMs: Math.max(0, timeoutMs),
     create: isNew,
-    // ZooKeeper clients do not number their connections, so the node does. Earlier releases number
-    // them by the time. Starting from there keeps a session usable in a cluster that has both.
+    // ZooKeeper clients do not number their connections, so the node does. A stored session may
+    // have a number that is a time, so a resumed one starts from there.
     takesOver: true,
     attachment: isNew ? 1 : nowMs,
   };

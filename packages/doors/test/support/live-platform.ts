@@ -23,7 +23,7 @@ export interface LivePlatform {
   door(cluster: string, root: string, place?: number): Promise<string>;
   /** Opens an etcd door on a member of a cluster, and returns its address. */
   etcdDoor(cluster: string, root: string): Promise<string>;
-  /** Installs these zones in addition to the default ones. */
+  /** Installs these zones in addition to the default ones, as the servers would. */
   setZones(...zones: readonly object[]): Promise<void>;
 }
 
@@ -40,7 +40,8 @@ export async function move(
   whileSealed = (): void => {},
 ): Promise<void> {
   const [from, to] = zone.home === "us" ? ["us", "eu"] : ["eu", "us"];
-  await platform.setZones({ ...zone, moving: { to, id: "1" } });
+  // The leader would drive any other seal than that of a takeover by itself.
+  await platform.setZones({ ...zone, moving: { to, id: "1", isLost: true } });
   whileSealed();
   await pause(1_000);
   const [index, since] = [platform.tree(from).appliedIndex, platform.tree(to).appliedIndex];
@@ -106,8 +107,13 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const named = new Set(zones.map((zone) => (zone as { prefix: string }).prefix));
       const others = usualZones.filter(({ prefix }) => !named.has(prefix));
       const data = Buffer.from(JSON.stringify([...others, ...zones]));
-      const keeper = new ExecutingNode(group("global").leader!.sessions.handlers());
-      await keeper.execute({ set: { path: zonesPath, data, version: -1 } });
+      const { sessions, clock } = group("global").leader!;
+      const operation = { kind: "set", path: zonesPath, data, version: -1 } as const;
+      const write = { operation, identities: ["super:node"], isOwn: true };
+      const outcome = await new Promise((done) => {
+        sessions.pipeline.writes.propose(write, clock.nowMs() + 30_000, done);
+      });
+      expect(outcome).toMatchObject({ kind: "applied", applied: { result: { kind: "set" } } });
       const { version } = tree("global").zones();
       await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));
     },

@@ -76,7 +76,7 @@ const written = z.strictObject({
     ),
   edge: z
     .enum(["mirror", "on-demand", "none"])
-    // Omit the default value, because earlier releases cannot read a table that has this key.
+    // Omit the default value, as the zone table does.
     .transform((copies) => (copies === "mirror" ? undefined : copies))
     .optional()
     .describe(

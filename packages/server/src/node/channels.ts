@@ -6,7 +6,7 @@ import { PeerTraffic } from "../observability/usage.ts";
 /** The members that run in this process. */
 export const neighbours: Neighbours = new Neighbours();
 
-/** Maximum number of clients' streams on one connection. A node of format 4 accepts 1,000. */
+/** Maximum number of clients' streams on one connection. */
 const streamsMax = 500;
 /** Number of connections to one node beyond which the lone streams of a lane share theirs. */
 const loneConnectionsMax = 64;

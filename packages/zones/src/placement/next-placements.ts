@@ -138,16 +138,14 @@ function acquired(old: Placement, range: ChangedRange, release: Release | undefi
   const { before, after, isMove } = range;
   const { acks, acksShort } = before.zone;
   const dormant = acks === undefined ? old.dormant : { acks, ...(acksShort && { acksShort }) };
-  const { prefix, epoch, fence = 0 } = old;
+  const { prefix, epoch } = old;
   const next = { prefix, epoch, acquired: epoch };
   const moved = isMove ? after.zone.moved : undefined;
   if (moved !== undefined) {
-    const { from: cluster, incarnation, index, id } = moved;
-    // A client of an earlier release that drives a move knows only the entry's offset.
-    const unknown = id === undefined ? Math.max(0, fence - fenceOf(before.zone)) : 0;
+    const { from: cluster, incarnation, index } = moved;
     return {
       ...next,
-      fence: fenceOf(after.zone) + unknown || undefined,
+      fence: fenceOf(after.zone) || undefined,
       released: latest(old.released, [{ cluster, incarnation, index }]),
       hasMoved: true,
       dormant: after.zone.consistency === "strict" ? dormant : undefined,

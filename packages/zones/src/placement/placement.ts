@@ -74,10 +74,10 @@ export interface Placements {
   readonly returns?: Readonly<Record<string, number>> | undefined;
 }
 
-/** The placements of a table that only earlier releases have written. */
+/** The placements of a table that has not been changed since they exist, or at all. */
 export const unplaced: Placements = { epoch: 0, ranges: [], closed: [] };
 
-/** The key of the placements. The first entry has it, since released clients expect an array. */
+/** The key of the placements. The first entry has it, so that the table is an array of zones. */
 export const placementsKey = "placements";
 
 /** Returns the entries of a stored table, without the placements. */

@@ -15,9 +15,9 @@ const portionMax = 100;
 const portionBytesMax = 512 * 1024;
 
 /**
- * Refuses an entity that a copy of its values would rob of a protection or a lifetime. A
- * server of an earlier release cannot tell, so no move begins there, but one that `isBegun` ends.
- * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or UNSUPPORTED.
+ * Refuses an entity that a copy of its values would rob of a protection or a lifetime. Unless the move
+ * `isBegun`, also refuses a mover that could not take it back.
+ * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or PERMISSION_DENIED.
  */
 export async function checkMovable(
   { router, client, countBound }: HomesContext,
@@ -37,20 +37,13 @@ export async function checkMovable(
     // Another client has finished the move.
     if (!hasCode(error, "NO_NODE")) throw error;
   });
-  if (count?.hasBound === false && !isBegun) {
-    const message = `the server of ${path} cannot tell what a move would lose: upgrade it first`;
-    throw new MeridianError("UNSUPPORTED", message);
-  }
   const { bound = 0 } = count ?? {};
   if (bound > 0) {
     const found = `${path} has znodes with an ACL, a TTL or a session (${bound})`;
     const message = `${found}, which a move would lose: remove them first`;
     throw blocked(message);
   }
-  // A new home of an earlier release would pass the trial, but then the old one is not finalized.
-  if (isBegun) return;
-  const numbers = [from, to].map((at) => checkNumbersGoOn(client, at, options));
-  await Promise.all([...numbers, checkClosable(client, from, options)]);
+  if (!isBegun) await checkClosable(client, from, options);
 }
 
 /** Refuses a mover that may not close the old copy, because it could not take its move back. */
@@ -65,22 +58,6 @@ async function checkClosable(
     { kind: "check", path },
   ];
   await client.multi(trial, options).catch(unlessMissing);
-}
-
-/** Refuses a home at which versions or sequence numbers restart, as before `fleet finalize`. */
-async function checkNumbersGoOn(
-  client: PlainTree,
-  { filling: path }: Whereabouts,
-  options: OperationOptions,
-): Promise<void> {
-  // No node satisfies both operations, so this writes nothing.
-  const trial: readonly MultiOperation[] = [
-    { kind: "check", path },
-    { kind: "create", path, sequenceStart: 1, versionStart: 1 },
-  ];
-  await client.multi(trial, options).catch((error: unknown) => {
-    if (!hasCode(error, "NO_NODE", "NODE_EXISTS")) throw error;
-  });
 }
 
 /**
@@ -143,14 +120,6 @@ async function make(
     return true;
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return false;
-    // An earlier release began this move, and its members cannot skip such numbers.
-    const unknown = (["versionStart", "sequenceStart"] as const).find((start) => {
-      return parts.some((it) => it.kind === "create" && it[start]);
-    });
-    if (hasCode(error, "UNSUPPORTED") && unknown !== undefined) {
-      const plain = parts.map((it) => ({ ...it, [unknown]: 0 }));
-      return await make(client, plain, options);
-    }
     if (!hasCode(error, "NODE_EXISTS")) throw error;
   }
   const [first, ...others] = parts;

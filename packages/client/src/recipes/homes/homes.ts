@@ -90,7 +90,7 @@ export class Homes implements HomeDirectory {
    * by the next call, or by the next client that writes to the entity.
    * @throws {MeridianError} NO_NODE if the entity does not exist; BAD_ARGUMENTS for an unknown
    * region, or for znodes with an ACL, a TTL or a session; RESIDENCY_DENIED if the new home would
-   * lift a residency; UNSUPPORTED during an upgrade that is not finalized.
+   * lift a residency.
    */
   async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
     await this.#registry.move(id, region, options);

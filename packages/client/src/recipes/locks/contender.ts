@@ -33,7 +33,7 @@ export type Contention = keyof typeof contenderPrefixes;
  * name identifies the node if the response to the create is lost.
  *
  * This lock is mutually exclusive with the locks of kazoo, Curator and etcd at the same path. Names
- * end in `__lock__-` and the sequence number, as earlier releases need. A contender that finds a
+ * end in `__lock__-` and the sequence number, as in all releases. A contender that finds a
  * node of kazoo or Curator ahead of it requeues under another ending: see `LockQueue`.
  */
 export class Contender {

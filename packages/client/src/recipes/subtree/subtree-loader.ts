@@ -1,6 +1,6 @@
 import type { ReadConsistency } from "@meridian/routing";
 import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
-import { isInGroup, joinPath } from "@meridian/zones";
+import { joinPath } from "@meridian/zones";
 import { childrenDraft, existsDraft, getDraft } from "../../operations/draft.ts";
 import type { DraftRequest } from "../../operations/request.ts";
 import {
@@ -108,7 +108,7 @@ export class SubtreeLoader {
         if (child.stat === undefined) continue;
         const own = joinPath(path, child.name);
         if (child.data?.byteLength !== child.stat.dataLength) throw hidden(own);
-        if (child.withheld === "MOVED" || this.#isElsewhere(own, path)) {
+        if (child.withheld === "MOVED") {
           await this.#loadRoot(own);
           continue;
         }
@@ -129,16 +129,6 @@ export class SubtreeLoader {
       }
       return;
     }
-  }
-
-  /** Whether a child may be a placeholder, which servers of earlier releases do not mark. */
-  #isElsewhere(child: string, parent: string): boolean {
-    const { router } = this.#context;
-    const own = router.policyOf(child);
-    const above = router.policyOf(parent);
-    if (own.prefix === above.prefix) return false;
-    if (own.residency !== undefined) return true;
-    return this.#options.consistency === "strict" || isInGroup(own) || isInGroup(above);
   }
 
   async #readPage(path: string, after: string): Promise<ChildList | undefined> {

@@ -8,7 +8,6 @@ export interface ListedStore {
   readonly root: string;
   readonly port: number;
   readonly home: string;
-  /** Empty from releases without states. */
   readonly state: string;
   readonly quotaBytes: number;
   readonly allow: readonly string[];

@@ -6,7 +6,7 @@ import { type ListedStore, stateOf } from "./listed-store.ts";
 import { StoreLink } from "../names.tsx";
 import { type Column, ColumnTable } from "../table.tsx";
 
-/** A store in a table. It has no health before it has doors, or on nodes of an earlier release. */
+/** A store in a table. It has no health before it has doors. */
 export interface StoreRow {
   readonly name: string;
   readonly protocol: string;

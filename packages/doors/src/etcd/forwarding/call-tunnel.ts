@@ -81,18 +81,16 @@ export class CallTunnel {
     this.accepted = new Promise((resolve, reject) => {
       settle = (refusal) => (watchdog?.stop(), refusal ? reject(refusal) : resolve());
     });
-    const refuse = (why: string): void => {
-      this.#frames.close(new MeridianError("NOT_LEADER", `${member.node} ${why}`));
+    const onSilent = (): void => {
+      const message = `${member.node} did not accept the door's calls in time`;
+      this.#frames.close(new MeridianError("NOT_LEADER", message));
     };
-    const onSilent = (): void => refuse("did not accept the door's calls in time");
     const watchdog = member.attend?.({ limitMs: () => acceptMs, onSilent });
     watchdog?.expect();
     let isAccepted = false;
     this.#frames = wire.channel.relay({
       onFrame: (frame) => {
         watchdog?.heard();
-        if (!isAccepted && !frame.takesCalls)
-          return refuse("runs an earlier release: finish the upgrade");
         if (!isAccepted) settle();
         isAccepted = true;
         this.#take(frame);

@@ -131,10 +131,6 @@ class Turn {
       const key = queueKeyOf(contender);
       return isCandidate ? { header, leader: { name, key, rev, lease } } : { header, key };
     } catch (error) {
-      // A member of an earlier release knows only the whole call.
-      const whole = this.#steps.handlers.unary.get(methodPathOf(wholeOf(isCandidate)));
-      if (whole !== undefined && isUnknownStep(error))
-        return await whole({ name, lease, value } as never, this.#caller);
       if (!isMoved(error)) await this.#giveUp(error);
       throw error;
     }
@@ -227,10 +223,6 @@ class Turn {
     if (!(answer instanceof Encoded)) return answer as T;
     return loadMemberMethods().get(path)?.response.decode(Buffer.concat(answer.parts)) as T;
   }
-}
-
-function isUnknownStep(error: unknown): boolean {
-  return error instanceof EtcdError && error.code === StatusCode.UNIMPLEMENTED;
 }
 
 function isPassing(error: unknown): boolean {
