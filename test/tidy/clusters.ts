@@ -27,6 +27,7 @@ const dataPath = new RegExp(`^packages/((${dataPackages.join("|")})/src/.*)\\.ts
 const exempt: ReadonlySet<string> = new Set([
   "client/src/changes/changes",
   "client/src/connection/pipeline",
+  "doors/src/etcd/door",
   "region/src/provisional/settler",
   "region/src/regional-member",
   "region/src/table-handover",

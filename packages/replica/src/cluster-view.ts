@@ -1,5 +1,6 @@
 import { membersOf } from "@meridian/consensus";
 import type { ClusterView, ServingNode } from "@meridian/serving";
+import { hasCountedRevisions } from "./membership/abilities-note.ts";
 import { countOnly } from "./peers/counted-peers.ts";
 import type { Replica } from "./replica.ts";
 
@@ -20,6 +21,7 @@ export function viewOf(member: ViewedMember): ClusterView {
     syncs: replica.diskPace.timings,
     peers: () => countOnly(replica.counted, peersOf(replica)),
     peerFrameCount: () => replica.input.frameCount,
+    hasCountedRevisions: () => hasCountedRevisions(replica.status().configuration),
     ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;

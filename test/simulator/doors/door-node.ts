@@ -95,8 +95,8 @@ export class DoorNode implements Part {
     }).handlers;
   }
 
-  /** Opens the door of a recorded store, which follows the store's moves. */
-  openEtcdStore(root: string, storeId: string, port: number): EtcdDoor {
+  /** Opens the door of a store. With an id, it follows the moves of that recorded store. */
+  openEtcdStore(root: string, storeId: string | undefined, port: number): EtcdDoor {
     const place = { root, host: this.member.place.node, port, storeId };
     return EtcdDoor.unbound({ ...this.#etcdNode, ...place, connectionTo: this.#connectionTo });
   }

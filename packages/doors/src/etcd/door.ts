@@ -1,10 +1,11 @@
 import type { PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
+import { globalCluster } from "@meridian/tree";
 import { admissionOf } from "../store-admission.ts";
 import type { TunnelShare } from "./forwarding/call-tunnel.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
+import { RegionalRevisions } from "./migrations/regional-revisions.ts";
 import { MirrorMember } from "./mirror/mirror-member.ts";
-import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import type { Handlers } from "./server/call.ts";
 import { Port } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
@@ -63,8 +64,6 @@ export class EtcdDoor {
   #switching: SwitchingService | undefined;
   /** The zones for which the service was chosen, if nothing else can change that choice. */
   #basis: unknown;
-  /** Whether the door serves a far root itself, until its `RegionalRevisions` are handed over. */
-  #isHandingOver = false;
   readonly #isOpen = new AbortController();
   /** The removed members that have already been reported to `#service`. */
   #departed: readonly string[] | undefined;
@@ -194,8 +193,12 @@ export class EtcdDoor {
     const isSpent = service instanceof EtcdService && service.hasLeft && !tree.stores.hasLeft(root);
     if (!isSpent && this.#basis === tree.zonesInForce) return;
     const home = this.#relayedTo();
-    const isFinal = storeId !== undefined && !this.#isHandingOver;
-    this.#basis = isFinal ? tree.zonesInForce : undefined;
+    // Only a configured door is as old as revisions that a region has counted.
+    if (home === globalCluster && storeId === undefined && this.#regional.areAhead) {
+      this.#regional.handOver();
+      return this.#endServices();
+    }
+    this.#basis = storeId === undefined ? undefined : tree.zonesInForce;
     const Service = home === undefined ? EtcdService : ForwardingService;
     const isRight = service instanceof Service && !isSpent;
     if (this.#closed !== undefined) return;
@@ -210,9 +213,7 @@ export class EtcdDoor {
     const home = tree.holding.storeOf(root) ?? place.cluster;
     const isWhole = storeId !== undefined || tree.stores.passageOf(root) !== "settled";
     const isFar = home !== place.cluster && tree.cluster !== "" && (isWhole || tree.isGroup(home));
-    this.#isHandingOver = isFar && this.#regional.areInUse;
-    if (this.#isHandingOver) this.#regional.handOver();
-    return isFar && !this.#isHandingOver ? home : undefined;
+    return isFar ? home : undefined;
   }
 
   /** Only the clients of a recorded store keep their connections. */

@@ -4,11 +4,22 @@ import { abilities, type Lacking, releasedAbilities } from "./abilities.ts";
 
 /** Key of the note that lists the formats every member can read. It is not a valid node name. */
 const key = "#abilities";
+/** Key of the note that keeps `hasCountedRevisions` true once the upgrade is finalized. */
+const countedKey = "#counted-revisions";
 const known: readonly string[] = [...releasedAbilities, ...abilities];
 
 /** Returns the configuration with a note that every member supports this release's abilities. */
 export function withAbilities(configuration: Configuration): Configuration {
-  return { ...configuration, notes: { ...configuration.notes, [key]: JSON.stringify(known) } };
+  const origin = hasCountedRevisions(configuration) && { [countedKey]: "true" };
+  const notes = { ...configuration.notes, ...origin, [key]: JSON.stringify(known) };
+  return { ...configuration, notes };
+}
+
+/** Whether a cluster comes directly from 0.1.0, with etcd doors that count in its own log. */
+export function hasCountedRevisions(configuration: Configuration): boolean {
+  const noted = notedIn(configuration);
+  const isOfThatRelease = noted.includes("values") && !noted.includes("authorities");
+  return isOfThatRelease || configuration.notes?.[countedKey] !== undefined;
 }
 
 /** Returns the abilities that the configuration's note does not list. */

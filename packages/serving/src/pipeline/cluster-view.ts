@@ -26,6 +26,8 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly isWithheld?: boolean;
   readonly topology: readonly TopologyNode[];
   readonly others: OtherClusters;
+  /** Whether the data comes directly from 0.1.0, whose doors show only this log's revisions. */
+  hasCountedRevisions?(): boolean;
   /** Why the cluster rejects writes that add data; undefined if it accepts them. */
   readonly growthRefusal: string | undefined;
   /** The platform id; "" while it is unknown. */

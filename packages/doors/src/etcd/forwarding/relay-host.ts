@@ -9,6 +9,7 @@ import {
 } from "@meridian/wire";
 import { admissionOf } from "../../store-admission.ts";
 import { HostedTunnel } from "./hosted-tunnel.ts";
+import { countingMarkOf } from "../migrations/regional-revisions.ts";
 import { loadMemberMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
 
@@ -131,6 +132,10 @@ export class RelayHost {
     }
     if (tree.holding.storeOf(root) !== place.cluster || tree.stores.hasLeft(root)) {
       return new MeridianError("MOVED", `${root} does not belong to cluster ${place.cluster}`);
+    }
+    // A door that replays its region's log may not have come to the mark yet.
+    if (storeId === "" && tree.stat(countingMarkOf(root, region)) !== undefined) {
+      return new MeridianError("NOT_LEADER", `the revisions of ${root} are not raised yet`);
     }
     const gone = tree.stores.refuseDoor(storeId);
     if (gone !== undefined) return new MeridianError("MOVED", gone);
