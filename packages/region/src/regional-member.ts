@@ -12,8 +12,7 @@ import {
 } from "@meridian/replica";
 import { every, inStep, type Pipeline, RemoteTree } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
-import { absencesPath, globalCluster, type Tree, zonesAdopted, zonesPath } from "@meridian/tree";
-import { Command } from "@meridian/wire";
+import { absencesPath, globalCluster, type Tree, zonesPath } from "@meridian/tree";
 import {
   observePeriodMs,
   type PartitionEvent,
@@ -30,6 +29,7 @@ import {
 } from "./absence/attendance.ts";
 import { seenByAll, seenOfRemoved } from "./absence/seen-positions.ts";
 import { TableHandover } from "./table-handover.ts";
+import { adoptionOfStrictZones } from "./migrations/strict-zones.ts";
 import { TakenPositions } from "./taken-positions.ts";
 import { WriteAcks } from "./write-acks.ts";
 
@@ -232,20 +232,14 @@ export class RegionalMember {
     replica.propose({ session: 0, sequence: 0, acknowledged: 0, timeMs, operation });
   }
 
-  /**
-   * Adopts the strict zones of a standalone region created by the first release, which has no
-   * global tier to own them.
-   */
+  /** See `adoptionOfStrictZones`. */
   #adoptStrictZones(): void {
     if (!this.#isPulling || this.#keeper !== globalCluster || this.#isAdopting) return;
     const { replica, tree } = this.member;
     const { place, topology, clock, log } = this.#options;
-    const isAlone = topology.every(({ cluster }) => cluster === place.cluster);
-    if (!isAlone || tree.cursors().size > 0) return;
-    const { version, zones: strict } = tree.zones();
-    const zones = Buffer.from(zonesAdopted({ zones: strict }, place.region));
-    const command = { timeMs: Math.floor(clock.wallMs()), grow: { regions: [], zones, version } };
-    this.#isAdopting = replica.proposeBytes(Command.encode(command)) !== undefined;
+    if (topology.some(({ cluster }) => cluster !== place.cluster)) return;
+    const command = adoptionOfStrictZones(tree, place.region, Math.floor(clock.wallMs()));
+    this.#isAdopting = command !== undefined && replica.proposeBytes(command) !== undefined;
     if (this.#isAdopting)
       log.info({}, "no global tier is configured: this region owns the strict zones");
   }
