@@ -5,6 +5,11 @@ import { expect, test } from "vitest";
 import { RegionalMember } from "../src/index.ts";
 
 const plan = { cluster: "us-west", voters: 1 };
+const firstZones = [
+  { prefix: "/", consistency: "strict" },
+  { prefix: "/meridian", consistency: "strict" },
+  { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
+];
 
 test.each([0, 1, 10, 100, 1_000])(
   "a lone region of the first release takes its strict zones, if killed after %i ms",
@@ -17,7 +22,8 @@ test.each([0, 1, 10, 100, 1_000])(
         const follow = () => () => expect.unreachable("there is no other cluster");
         const operate = (address: string) => scene.network.openChannel(options.place.node, address);
         if (isUpgraded) return new RegionalMember({ ...options, follow, operate });
-        const member = new GroupMember({ ...options, operate });
+        const bootstrap = { ...options.bootstrap, zones: Buffer.from(JSON.stringify(firstZones)) };
+        const member = new GroupMember({ ...options, operate, bootstrap });
         return { member, services: () => member.services(), stop: () => member.stop() };
       },
     });

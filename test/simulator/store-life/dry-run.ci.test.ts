@@ -2,7 +2,7 @@
 import { checkContent, type SendingOptions, type StoreContent } from "@meridian/admin";
 import { sleep } from "@meridian/serving";
 import { dataBytesMax, revisionMax } from "@meridian/tree";
-import { CreateMode, type IRestoreStoreResponse, MeridianError } from "@meridian/wire";
+import { CreateMode, type IRestoreStoreResponse, type MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { a, b } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";

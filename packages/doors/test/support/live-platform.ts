@@ -113,7 +113,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const outcome = await new Promise((done) => {
         sessions.pipeline.writes.propose(write, clock.nowMs() + 30_000, done);
       });
-      expect(outcome).toMatchObject({ kind: "applied", applied: { result: { kind: "set" } } });
+      expect(outcome).toMatchObject({ kind: "applied", applied: { result: { kind: "node" } } });
       const { version } = tree("global").zones();
       await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));
     },
