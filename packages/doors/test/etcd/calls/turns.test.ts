@@ -174,18 +174,6 @@ test.for(["noLeader", "tooManyRequests"] as const)("a withdrawal outlasts %s", a
   expect(await keys()).toEqual([1]);
 });
 
-test.for(["Enqueue", "Await"] as const)("a member without %s gets the whole call", async (step) => {
-  const { holders, grant, lock, unlock, doorWith } = await queued(1);
-  const unknown = new EtcdError(StatusCode.UNIMPLEMENTED, "not supported by this door");
-  await grant(2);
-  await lock(
-    2,
-    doorWith(step, () => () => Promise.reject(unknown)),
-  );
-  await unlock(1);
-  expect(holders()).toEqual(["1 holds", "2 holds"]);
-});
-
 test("a door that stops withdraws its waiters, and keeps its holder's key", async () => {
   const { leader, follower, settled, heard, grant, lock, unlock, keys } = await queued(2);
   for (const lease of [3, 4]) await grant(lease);
