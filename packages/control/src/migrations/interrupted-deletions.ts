@@ -9,7 +9,8 @@ import { withRecords } from "../stores/store-edits.ts";
 /**
  * Hands the deletions of stores that were interrupted under format 5 to the reconciler. That format
  * has no states, so only the list of former stores knows of them. One write moves a store from the
- * list to the table, so a leader may die at any time. Until then, no new store gets its name or root.
+ * list to the table, so a leader may die at any time. Until then, no new store gets its name or
+ * its root.
  */
 export class InterruptedDeletions {
   readonly #context: PlatformContext;

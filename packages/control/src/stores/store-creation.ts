@@ -79,7 +79,7 @@ export function rootOf({ name, root }: Pick<IStore, "name" | "root">): string {
 function refuseUnfinished(tree: Tree, { name, root }: Pick<StoreRecord, "name" | "root">): void {
   const old = unfinishedIn(tree).find((it) => it.name === name || areNested(it.root, root));
   if (old === undefined) return;
-  const message = `store ${old.name} at ${old.root} is still being deleted: see \`meridian store ls\``;
+  const message = `store ${old.name} at ${old.root} is still being deleted: try again later`;
   throw old.name === name ? new MeridianError("NODE_EXISTS", message) : refused(message);
 }
 

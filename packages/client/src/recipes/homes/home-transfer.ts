@@ -15,8 +15,8 @@ const portionMax = 100;
 const portionBytesMax = 512 * 1024;
 
 /**
- * Refuses an entity that a copy of its values would rob of a protection or a lifetime. Unless the move
- * `isBegun`, also refuses a mover that could not take it back.
+ * Refuses an entity that a copy of its values would rob of a protection or a lifetime. Unless
+ * the move `isBegun`, also refuses a mover that could not take it back.
  * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or PERMISSION_DENIED.
  */
 export async function checkMovable(

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { methodPathOf } from "../../../src/etcd/protocol/rules.ts";
-import { EtcdError, refusal, StatusCode } from "../../../src/etcd/protocol/status.ts";
+import { EtcdError, refusal } from "../../../src/etcd/protocol/status.ts";
 import { type TurnHandlers, withTurns } from "../../../src/etcd/recipes/turns.ts";
 import type { UnaryHandler } from "../../../src/etcd/server/call.ts";
 import { callerAt } from "../support/door-node.ts";
