@@ -45,7 +45,7 @@ const [primary, secondary, tertiary] = globalNodes;
 /** Ends an operation that hangs. It is no limit for the pause that a restart causes. */
 const deadlineMs = 120_000;
 
-/** Upgrades four nodes under load, takes each cluster back and forth again, and finalizes the upgrade. */
+/** Upgrades four nodes under load, takes each cluster back and forth, and finalizes. */
 export async function expectUpgrade<Kind extends SmallPlatform>(
   context: TestContext,
   start: Start<Kind>,
@@ -119,7 +119,7 @@ async function expectMixed(operator: SmallPlatform): Promise<void> {
   expect(await untilEnd(operator.spawn("fleet finalize"))).toMatchObject({ code: 5 });
 }
 
-/** Follows the manual's steps for an upgrade that is not finalized, on a platform of two clusters. */
+/** Follows the manual's steps for an upgrade that is not finalized, with two clusters. */
 async function finalize(operator: SmallPlatform): Promise<void> {
   await typeBlock("An upgrade is not finalized", 0, async (args) => {
     const ended = await untilEnd(operator.spawn(args.join(" ")));

@@ -11,7 +11,7 @@ const idleCoresMin = 0.4;
 const idleMs = 2_000;
 
 /** Whether no other job may run beside this one. */
-export function runsAlone({ isAlone, processes }, cores) {
+function runsAlone({ isAlone, processes }, cores) {
   return isAlone || processes > processesPerCore * cores;
 }
 

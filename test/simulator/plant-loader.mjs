@@ -17,7 +17,7 @@ function plant(patch) {
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
       if (url.split("?")[0] !== patch.url) return loaded;
-      const source = String(loaded.source);
+      const source = Buffer.from(loaded.source).toString();
       const found = source.split(patch.find).length - 1;
       if (found !== 1) throw new Error(`the text of the planted bug is ${found} times in ${url}`);
       return { ...loaded, source: source.replace(patch.find, () => patch.replace) };

@@ -102,11 +102,7 @@ export { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 export { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 export { Siblings } from "./recipes/shared-values/siblings.ts";
 export { Election, Leadership, type ElectOptions, type Leader } from "./recipes/locks/election.ts";
-export type {
-  ConnectionLimits,
-  ConnectionLimits as LaneLimits,
-  SessionState,
-} from "./connection/pipeline-context.ts";
+export type { ConnectionLimits, SessionState } from "./connection/pipeline-context.ts";
 export { HeldLock, Lock } from "./recipes/locks/lock.ts";
 export { NearCache, type NearCacheOptions } from "./cache/near-cache.ts";
 export type {

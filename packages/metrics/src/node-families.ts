@@ -349,12 +349,6 @@ function servingFamilies(status: NodeStatus): readonly Family[] {
       samples: misdirected,
     },
     {
-      name: "meridian_strangers_total",
-      help: "Deprecated: use meridian_misdirected_requests_total.",
-      type: "counter",
-      samples: misdirected,
-    },
-    {
       name: "meridian_file_damages_total",
       help: "Times that this member found damage in its files.",
       type: "counter",

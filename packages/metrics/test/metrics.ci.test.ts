@@ -85,7 +85,6 @@ test("misdirected requests are counted under both of their names", async () => {
   const families = nodeFamilies({ ...status, strangers: 4 }, measured(), facts);
   const { text } = await expose(families, "prometheus");
   expect(text).toContain("\nmeridian_misdirected_requests_total 4\n");
-  expect(text).toContain("\nmeridian_strangers_total 4\n");
 });
 
 test("promtool finds nothing to object to", async (context) => {

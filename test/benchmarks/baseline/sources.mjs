@@ -19,7 +19,8 @@ registerHooks({
   load(url, context, nextLoad) {
     const loaded = nextLoad(url, context);
     if (loaded.format !== "module-typescript") return loaded;
-    const { code } = transformSync(String(loaded.source), { loader: "ts", minifyWhitespace: true });
+    const source = Buffer.from(loaded.source).toString();
+    const { code } = transformSync(source, { loader: "ts", minifyWhitespace: true });
     return { format: "module", source: code };
   },
 });

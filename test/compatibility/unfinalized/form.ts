@@ -1,7 +1,7 @@
 import type { Platform, Release } from "../version-2/platform.ts";
 
 /** Observations by name. Later ones change the data. */
-export type Observations<Scene> = Readonly<Record<string, (scene: Scene) => Promise<object>>>;
+type Observations<Scene> = Readonly<Record<string, (scene: Scene) => Promise<object>>>;
 
 /** An old fixture on which 0.6.0 has run without finalizing. It is a folder of the archive. */
 export interface Form<Kind extends Platform, Marks, Scene> {

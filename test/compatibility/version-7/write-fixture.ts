@@ -43,8 +43,8 @@ execFileSync("tar", [...options, "-czf", archive, ...folders, "libraries", "reco
 process.exit();
 
 /**
- * Writes the earlier contents, at nodes that take a snapshot after every few entries. One voter then
- * loses its disk, so that its value files are those that a leader sends.
+ * Writes the earlier contents, at nodes that take a snapshot after every few entries. One voter
+ * then loses its disk, so that its value files are those that a leader sends.
  */
 async function writeSnapshots(): Promise<Sessions> {
   const limits = { snapshotEntries: 2, keptEntries: 1 };

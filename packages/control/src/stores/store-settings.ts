@@ -44,7 +44,7 @@ export function fieldsIn(names: readonly string[]): readonly string[] {
 }
 
 /** Some settings of a request, as a record has them. */
-export function settingsIn(spec: IStore, fields: readonly string[]): Partial<DoorSettings> {
+function settingsIn(spec: IStore, fields: readonly string[]): Partial<DoorSettings> {
   const valueOf = (field: keyof DoorSettings): unknown => {
     if (field === "autoCompaction") return compactionIn(spec);
     return field === "allow" && spec.allow.length === 0 ? undefined : spec[field] || undefined;

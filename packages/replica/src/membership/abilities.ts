@@ -8,7 +8,7 @@
 export const abilities = ["named-releases"] as const;
 
 /** The name of an ability. */
-export type Ability = (typeof abilities)[number];
+type Ability = (typeof abilities)[number];
 
 /** Abilities that at least one member of a cluster may lack. */
 export type Lacking = ReadonlySet<Ability>;

@@ -10,7 +10,7 @@ import { codeOf, type Group, Scene, SessionClient } from "../harness/index.ts";
 const plan = { cluster: "us-west", voters: 3 };
 
 /**
- * Starts a group founded by the previous release. `late` stays on that release while `isLate` is set.
+ * Starts a group founded by the previous release. `late` stays on it while `isLate` is set.
  */
 async function foundedEarlier(late: string) {
   const scene = new Scene(11, [plan]);

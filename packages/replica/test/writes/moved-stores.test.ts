@@ -1,5 +1,5 @@
 import { type Operation, zonesPath } from "@meridian/tree";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { Scene } from "../harness/index.ts";
 
 const plan = { cluster: "global", voters: 3 };

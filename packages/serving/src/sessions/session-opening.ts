@@ -170,11 +170,8 @@ export class SessionOpening {
 
   #open(stream: SessionStream, hello: IHello): void {
     const { tree, takesPart, place } = this.#member;
-    if (!hello.knowsGroups) return stream.farewell(outdatedSdk);
-    if (hello.cluster && hello.cluster !== place.cluster) {
-      const message = `an address of ${hello.cluster} leads to ${place.node}: check its DNS record`;
-      return stream.farewell({ code: "REGION_UNAVAILABLE", message });
-    }
+    const unfit = refuseGreeting(hello, place);
+    if (unfit !== undefined) return stream.farewell(unfit);
     if (!takesPart) return this.#redirect(stream, hello, notAdmitted(this.#member));
     const gone = tree.stores.refuseDoor(hello.storeId);
     if (gone !== undefined) return stream.farewell({ code: "NOT_LEADER", message: gone });
@@ -333,11 +330,17 @@ export function identityOf(member: ServingNode): Encodable<IWelcome> {
   return { cluster, incarnation, region, node, tier: tiers[tier], leader };
 }
 
-/** Such a client would go on renewing a lock here after its zone has moved to a group. */
-const outdatedSdk: Refusal = {
-  code: "UNSUPPORTED",
-  message: "this SDK is too old, as its hello lacks `knows_groups`: upgrade it to 0.6.0 or later",
-};
+/** Refuses a client that is too old, or that has reached another cluster than it means. */
+function refuseGreeting(hello: IHello, place: ServingNode["place"]): Refusal | undefined {
+  // Such a client would go on renewing a lock here after its zone has moved to a group.
+  if (!hello.knowsGroups) {
+    const cause = "this SDK is too old, as its hello lacks `knows_groups`";
+    return { code: "UNSUPPORTED", message: `${cause}: upgrade it to 0.6.0 or later` };
+  }
+  if (!hello.cluster || hello.cluster === place.cluster) return undefined;
+  const message = `an address of ${hello.cluster} leads to ${place.node}: check its DNS record`;
+  return { code: "REGION_UNAVAILABLE", message };
+}
 
 function wrongSecret({ sessionId }: IHello): Refusal {
   const message = `session ${sessionId} already exists with a different secret`;

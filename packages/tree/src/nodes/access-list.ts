@@ -28,7 +28,7 @@ export type AccessList = readonly AccessEntry[];
  * An entry that permits nothing. In data of releases without null data, it marks a node
  * that was created with null data. It applies until the node's data is first set.
  */
-export const nullDataMark: AccessEntry = { permissions: 0, scheme: "zookeeper", id: "no-data" };
+const nullDataMark: AccessEntry = { permissions: 0, scheme: "zookeeper", id: "no-data" };
 
 /** Whether an entry is `nullDataMark`. */
 export function isNullDataMark({ scheme, id }: AccessEntry): boolean {

@@ -9,7 +9,7 @@ import type { OnRefusal } from "./refusal.ts";
 const product = userAgent.slice(0, userAgent.indexOf("/") + 1);
 const reason =
   "the calling node runs a release that this cluster no longer works with: install 0.7.0 on it " +
-  "and restart it. From a release before 0.6.0, or one that was not finalized, stop all nodes first";
+  "and restart it. Unless the platform runs a finalized 0.6.0, stop all its nodes first";
 
 /**
  * Refuses the calls of nodes that do not name their release, once `namedOnly` is aborted. To such a
