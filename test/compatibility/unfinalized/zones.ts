@@ -8,7 +8,7 @@ import type { Meridian } from "@meridian/client";
 import { base64, Gateway } from "../../system/stores/gateway.ts";
 import { until } from "../../system/support/condition.ts";
 import { runLines } from "../version-2/command-lines.ts";
-import { westOnly, writeJson } from "../version-2/configurations.ts";
+import { etcdRoot, westOnly, writeJson } from "../version-2/configurations.ts";
 import type { Tokens } from "../version-2/contents.ts";
 import { readKeys, tryAccessLists } from "../version-2/doors.ts";
 import * as earlier from "../version-2/observations.ts";
@@ -66,7 +66,10 @@ export const zones: Form<DoorPlatform, Marks, Scene> = {
     "a moved zone moves again, and its fencing tokens grow": moveAgain,
     "the nodes of the fleet file start from the backup": async (scene) => {
       const restored = await earlier.restoreFleet({ ...scene, backup });
-      return withoutRecords((restored as { nodes: object }).nodes);
+      const { nodes } = restored as { nodes: Record<string, { stat: { pzxid?: number } }> };
+      // A restored door writes its records below its root, at whichever index the log has by then.
+      delete nodes[etcdRoot]?.stat.pzxid;
+      return withoutRecords(nodes);
     },
   },
 };
