@@ -12,6 +12,7 @@ import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 import { expectFinalized, identityPath, untilIdentified, withIdentity } from "../finalized.ts";
 import { Rebuilds } from "../rebuilds.ts";
 import type { Tokens } from "./contents.ts";
+import { forgetDroppedMetrics } from "./dropped-metrics.ts";
 import { observations, openScene, type Scene } from "./observations.ts";
 import { Platform } from "./platform.ts";
 
@@ -33,6 +34,7 @@ beforeAll(async () => {
   scratch = new Scratch("compatibility-2");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as FixtureRecord;
+  forgetDroppedMetrics(record.observed);
   rebuilds = new Rebuilds(scratch.path);
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"));
   // The release reported its us-west backup as valid, although it lacks two eu-west zones.

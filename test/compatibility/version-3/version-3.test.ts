@@ -11,6 +11,7 @@ import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 import { expectFinalized } from "../finalized.ts";
 import { Rebuilds } from "../rebuilds.ts";
 import type { Tokens } from "../version-2/contents.ts";
+import { forgetDroppedMetrics } from "../version-2/dropped-metrics.ts";
 import type { Scene } from "../version-2/observations.ts";
 import { Platform } from "../version-2/platform.ts";
 import { grown } from "./configurations.ts";
@@ -28,6 +29,7 @@ beforeAll(async () => {
   scratch = new Scratch("compatibility-3");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as typeof record;
+  forgetDroppedMetrics(record.observed);
   rebuilds = new Rebuilds(scratch.path);
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"), grown);
   scene = await openScene(platform, record.tokens);
