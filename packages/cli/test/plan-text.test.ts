@@ -23,15 +23,11 @@ test("at 80 columns, a plan keeps its repairs whole, and says what it does not k
 test("a forecast is not known beyond its horizon, without bounds, or for a silent node", () => {
   const trend = { measure: "tree", now: 1, perDay: 0, limit: 2, metMs: undefined } as const;
   const found = { spanMs: 1, horizonMs: 10, trends: [trend] };
-  const known = { node: "a", found, hasBounds: true };
+  const known = { node: "a", found };
   expect(whyUnknown([known], 10)).toEqual([]);
-  const others = [
-    { node: "b", found, hasBounds: false },
-    { node: "c", found: undefined, hasBounds: false },
-  ];
+  const others = [{ node: "c", found: undefined }];
   expect(whyUnknown([known, ...others], 11)).toEqual([
     "a: the history is shorter than a tenth of --within",
-    "b: the release does not report when it refuses writes",
     "c: not responding",
   ]);
 });

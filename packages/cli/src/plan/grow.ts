@@ -82,10 +82,9 @@ function boundsOf(limits: readonly string[]): Bounds {
 
 /** Says which forecasts are missing, in one sentence per reason. */
 export function whyUnknown(nodes: readonly GrowingNode[], withinMs: number = 0): readonly string[] {
-  const reasonOf = ({ found, hasBounds }: GrowingNode): string | undefined => {
+  const reasonOf = ({ found }: GrowingNode): string | undefined => {
     if (found === undefined) return "not responding";
     if (found.trends.length === 0) return "less than a day of history; a forecast requires one";
-    if (!hasBounds) return "the release does not report when it refuses writes";
     return found.horizonMs < withinMs
       ? "the history is shorter than a tenth of --within"
       : undefined;

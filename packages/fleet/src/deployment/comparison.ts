@@ -81,10 +81,6 @@ async function compareNodes(fleet: Fleet, running: RunningPlatform, found: Compa
 function compareReport(fleet: Fleet, node: string, report: NodeReport, found: Comparison): void {
   const { platform: file } = fleet.document;
   const { platformName: running } = report;
-  if (Object.keys(report.settingDigests).length === 0) {
-    found.notes.push("nodes of an earlier release do not report their settings");
-    return;
-  }
   if (running === "")
     found.notes.push("nodes with neither --fleet nor a certificate do not know their platform");
   else if (running !== file)

@@ -8,8 +8,6 @@ import { type Bounds, type Forecast, forecast } from "./forecast.ts";
 export interface GrowingNode {
   readonly node: string;
   readonly found: Forecast | undefined;
-  /** Whether the node has reported the bounds at which it refuses growth. */
-  readonly hasBounds: boolean;
 }
 
 /** The memory that a server's tree may still take before the server refuses growth. */
@@ -26,7 +24,7 @@ export async function forecastFleet(
   bounds: Bounds,
 ): Promise<readonly GrowingNode[]> {
   return (await usagesOf(access)).map(({ node, usage }): GrowingNode => {
-    if (usage === undefined) return { node, found: undefined, hasBounds: false };
+    if (usage === undefined) return { node, found: undefined };
     const limits = { memory: usage.memoryMaxBytes, processor: 1, ...bounds };
     const freeBytes = usage.vitals?.diskFreeBytes ?? -1;
     const found = forecast(
@@ -35,7 +33,7 @@ export async function forecastFleet(
       usage.bounds,
       freeBytes < 0 ? undefined : freeBytes,
     );
-    return { node, found, hasBounds: usage.bounds.length > 0 };
+    return { node, found };
   });
 }
 
