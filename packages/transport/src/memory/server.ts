@@ -55,6 +55,7 @@ export class MemoryServer {
     this.#snapshots = new SnapshotReceiver(peers, clock);
     this.#serve(CoordinationService.session, coordination?.session);
     this.#serve(ChangesService.follow, services.changes?.follow);
+    this.#serve(PeerService.forwardWatch, coordination?.forwarded?.watch);
     this.#serve(PeerService.relay, services.relay);
     if (services.detours) this.#serveDetours(new DetourServer(services.detours, messageBytesMax));
   }
