@@ -65,7 +65,7 @@ export const zones: Form<DoorPlatform, Marks, Scene> = {
     "etcd's keys have their revisions, lease and users": ({ platform }) => readKeys(platform),
     "a moved zone moves again, and its fencing tokens grow": moveAgain,
     "the nodes of the fleet file start from the backup": async (scene) => {
-      const restored = await earlier.restoreFleet({ ...scene, backup });
+      const restored = await earlier.restoreFleet({ ...scene, backup, untilRestored });
       const { nodes } = restored as { nodes: Record<string, { stat: { pzxid?: number } }> };
       // A restored door writes its records below its root, at whichever index the log has by then.
       delete nodes[etcdRoot]?.stat.pzxid;
@@ -73,6 +73,14 @@ export const zones: Form<DoorPlatform, Marks, Scene> = {
     },
   },
 };
+
+/** The revisions of a restored cluster begin at 2^30. */
+function untilRestored(west: Meridian): Promise<unknown> {
+  return until("the door has removed a record of the backup", 20_000, async () => {
+    const { stat } = await west.get(etcdRoot);
+    return stat.pzxid > 2 ** 30 || undefined;
+  });
+}
 
 async function write(release: Release, folder: string, basePort: number): Promise<Marks> {
   const archive = join(import.meta.dirname, "../fixtures/da7fc5aa.tar.gz");

@@ -23,6 +23,8 @@ export interface Scene {
   readonly restoreFlags?: readonly string[];
   /** Nodes that the platform creates or copies in the background after a restore. */
   readonly createdAfterRestore?: readonly string[];
+  /** Waits for what else the platform does by itself after a restore. */
+  untilRestored?(west: Meridian): Promise<unknown>;
   readonly platform: Platform;
   readonly west: Meridian;
   readonly east: Meridian;
@@ -130,6 +132,7 @@ export async function restoreFleet(scene: Scene): Promise<object> {
   await until("copies of the other clusters", 20_000, () =>
     Promise.all(copied.map((path) => west.get(path, { consistency: "regional" }))),
   );
+  await scene.untilRestored?.(west);
   return { files, nodes: withoutGap(await readTree(west)) };
 }
 
