@@ -1,3 +1,4 @@
+import { StorageError } from "@meridian/storage";
 import { type Change, type SnapshotRecord, type StoredValue, withStored } from "@meridian/tree";
 import type { Encodable, ISnapshotVersions } from "@meridian/wire";
 
@@ -5,11 +6,15 @@ type Versions = Extract<SnapshotRecord, { kind: "versions" }>;
 
 const nothing = new Uint8Array(0);
 
-/** The value at a place in a snapshot's list, counted from 1. */
+/**
+ * The value at a place in a snapshot's list, counted from 1.
+ * @throws {StorageError} CORRUPT if the list lacks it, so that the member is rebuilt.
+ */
 export function listedAt(listed: readonly StoredValue[], place: number): StoredValue {
   const value = listed[place - 1];
   if (value !== undefined) return value;
-  throw new Error(`the snapshot refers to value ${place}, but lists only ${listed.length}`);
+  const message = `the snapshot refers to value ${place}, but lists only ${listed.length}`;
+  throw new StorageError("CORRUPT", message);
 }
 
 /** A record's node. A record of a store's next content has at most one. */
