@@ -68,6 +68,13 @@ test("verify fails while a store's new home has no location", async () => {
   expect([await backup("verify", "{region}"), await backup("verify", "global")]).toEqual([0, 0]);
 });
 
+test("verify reads each cluster's own backup, also if a later one has all zones", async () => {
+  const whole = { isPart: false, lacks: [] };
+  const ids = [writePart("global", 7_000, 9_000, whole), writePart("eu", 7_500, 9_500, whole)];
+  await backup("verify", "{region}");
+  for (const id of ids) expect(written.out).toContain(`${id} is valid`);
+});
+
 test("ls shows the intervals and gaps of a store across the locations of its homes", async () => {
   writePart("global", 1_000, 9_000, { untilMs: 5_000 });
   writePart("eu", 7_000, 9_000);

@@ -88,8 +88,10 @@ export async function refusedStarts(
     const { choice, missed } = await startOf(cluster, own, states);
     const isRunning = (choice?.manifest.openUntilMs ?? 0) > Date.now();
     const fromMs = choice && isRunning ? choice.atMs + runningLagMs : -Infinity;
-    if (!missed.some(({ atMs }) => atMs > fromMs)) continue;
-    const what = missedInWords(missed, choice, to.replaceAll(regionMark, cluster));
+    if (choice !== undefined && !missed.some(({ atMs }) => atMs > fromMs)) continue;
+    const location = to.replaceAll(regionMark, cluster);
+    // A mirror of unknown age is never known to be later.
+    const what = missedInWords(missed, choice, location) || `${location} has no backup of it`;
     refused.push({ cluster, reason: `\`server --restore\` refuses ${cluster}: ${what}` });
   }
   return refused;

@@ -71,7 +71,7 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
   const outdated = id === undefined ? zones.filter((it) => !it.isCurrent) : [];
   const saved = new Set(id === undefined ? zones.filter((it) => it.isCurrent).map(pathOf) : []);
   const results = [];
-  for (const backup of id === undefined ? await latestOf(backups, forks) : backups)
+  for (const backup of id === undefined ? await latestOf(backups, forks, choice.to) : backups)
     results.push(await verifyOne(backup, saved, choice));
   const damages = results.flatMap((it) => it.damages);
   const lacks = results.flatMap((it) => it.lacks);
@@ -133,11 +133,14 @@ async function verifyOne(
 async function latestOf(
   backups: readonly Backup[],
   forks: readonly Fork<Backup>[],
+  to: string,
 ): Promise<readonly Backup[]> {
   const rivals = forks.flatMap(({ histories }) => histories.flatMap((it) => it.backups.slice(-1)));
   if (rivals.length > 0) return [...new Set(rivals)];
   const chosen: Backup[] = [...(await planRestore(backups, "/"))];
-  const parts = backups.filter(({ manifest }) => manifest.isPart);
+  const isOfCluster = ({ manifest }: Backup) =>
+    manifest.isPart || (to.includes(regionMark) && manifest.path === "/");
+  const parts = backups.filter(isOfCluster);
   for (const [cluster = "", store] of new Map(parts.map((it) => [it.manifest.region, it.store]))) {
     const own = backups.filter((it) => it.store === store);
     const choice = await chooseBackup(own, { cluster });
