@@ -48,6 +48,7 @@ export {
 export { fleetHealth, type FleetHealth } from "./health/fleet-health.ts";
 export type { NodeHealth } from "./health/node-health.ts";
 export { ownHealth, ownMirrors } from "./health/own-health.ts";
+export { comparedToPrevious, previousRelease } from "./health/releases.ts";
 export type { ZoneHealth } from "./health/zone-health.ts";
 export { isInService, type Margin, marginOf, type Membership } from "./health/margin.ts";
 export type { NodeView } from "./node-view.ts";

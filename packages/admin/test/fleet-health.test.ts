@@ -375,3 +375,14 @@ test("a silent member is not said to run another version", () => {
     "the upgrade of a is not finalized, and not all members are responding",
   );
 });
+
+test.each([
+  ["0.5.0", ["named-releases"], ["a2"]],
+  ["0.6.0", ["named-releases"], []],
+  ["0.6.0", [], ["a2"]],
+])("a node of %s beside clusters that lack %j is named: %j", (version, lacking, named) => {
+  const said = { "": { version: "0.7.0", lacking }, a2: { version } };
+  const { findings } = fleetHealth(polledFleet({ said }));
+  const found = findings.filter(({ text }) => text.includes("install 0.7.0 on it"));
+  expect(found.map(({ subject }) => subject)).toEqual(named);
+});

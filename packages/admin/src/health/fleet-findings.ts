@@ -15,6 +15,7 @@ import {
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { type NodeHealth, silenceOf } from "./node-health.ts";
 import { ownHealth } from "./own-health.ts";
+import { outdatedNodes } from "./releases.ts";
 import { repeatedAlarms, storeFindings } from "./store-findings.ts";
 import type { ZoneHealth } from "./zone-health.ts";
 
@@ -55,6 +56,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
   const isGlobalOut = global?.state === "leaderless" || global?.state === "down";
   const kinds = regionKinds.filter((kind) => kind !== "cut-off" || !isGlobalOut);
   const all = [
+    ...outdatedNodes(fleet),
     ...regions,
     ...clusters.flatMap((it) => (isTold(it.name) ? [] : findingsOf("writes", it.name, it))),
     ...ofZones.flatMap((zone) => findingsOf("zone", zone.prefix, zone)),

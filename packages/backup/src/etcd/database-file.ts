@@ -16,7 +16,7 @@ const depthMax = 4;
 
 /**
  * Opens the database in a snapshot. `path` is a file, a pipe, or `-` for the standard input. The
- * snapshot may be packed with gzip, zip or tar, also among other files. Memory stays bounded, since
+ * snapshot may be packed with gzip, zstd, zip or tar, also among other files. Memory is bounded, as
  * all but a plain file goes through temporary files. Any unknown file is returned as it is.
  * @throws {InputError} if it is packed otherwise, or has no single database.
  * @throws {Error} with a description, if its packing is damaged.

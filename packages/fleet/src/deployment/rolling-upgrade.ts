@@ -1,4 +1,10 @@
-import type { ClusterStatus, FleetStatus, NodeView } from "@meridian/admin";
+import {
+  type ClusterStatus,
+  comparedToPrevious,
+  type FleetStatus,
+  type NodeView,
+  previousRelease,
+} from "@meridian/admin";
 import { baseName, clusterOf, tierOf } from "@meridian/server/topology";
 
 import { FleetError } from "../fleet-error.ts";
@@ -81,9 +87,6 @@ export async function upgradeFleet(
   }
 }
 
-/** The only earlier release whose nodes work beside this one's. */
-const previousRelease = "0.6.0";
-
 /**
  * Checks that this release can take part in a running platform.
  * @throws {FleetError} CHANGE_REFUSED if a node runs an older release than the previous one, or the
@@ -93,7 +96,7 @@ export function checkRollable({ nodes }: FleetStatus): void {
   for (const { node, status } of nodes) {
     if (status === undefined) continue;
     const { version, lacking } = status;
-    const order = version.localeCompare(previousRelease, "en", { numeric: true });
+    const order = comparedToPrevious(version);
     if (order > 0 || (order === 0 && lacking.length === 0)) continue;
     const [cause, remedy] =
       order < 0

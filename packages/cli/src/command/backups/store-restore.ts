@@ -23,7 +23,7 @@ export function addStoreRestore(store: Command): void {
 export function withSources(command: Command): Command {
   const snapshot = new Option(
     "--from-snapshot <file>",
-    "take the content of etcd's snapshot: plain, gzip, zip or tar; - is stdin",
+    "take the content of etcd's snapshot: plain, gzip, zstd, zip or tar; - is stdin",
   );
   return command
     .option("--from <location>", "take the content from backups: a directory or s3://BUCKET/FOLDER")
