@@ -75,6 +75,12 @@ test("verify reads each cluster's own backup, also if a later one has all zones"
   for (const id of ids) expect(written.out).toContain(`${id} is valid`);
 });
 
+test("verify misses a cluster's location, also if its mirrors have no known age", async () => {
+  writePart("eu", 7_000, 9_000, { isPart: false, coveredMs: undefined });
+  expect(await backup("verify", "{region}")).toBe(8);
+  expect(written.out).toContain("`server --restore` refuses global");
+});
+
 test("ls shows the intervals and gaps of a store across the locations of its homes", async () => {
   writePart("global", 1_000, 9_000, { untilMs: 5_000 });
   writePart("eu", 7_000, 9_000);

@@ -7,6 +7,7 @@ import {
   type Moment,
   replacementInWords,
   startOf,
+  zonesOf,
   zoneStates,
 } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
@@ -82,7 +83,7 @@ export async function refusedStarts(
   if (!to.includes(regionMark)) return [];
   const states = zoneStates(backups);
   const refused = [];
-  for (const cluster of new Set(states.map((it) => it.cluster))) {
+  for (const cluster of new Set(zonesOf(backups).flatMap(({ home }) => home || []))) {
     const store = places.get(cluster);
     const own = backups.filter((it) => it.store === store);
     const { choice, missed } = await startOf(cluster, own, states);
