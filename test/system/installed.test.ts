@@ -45,7 +45,7 @@ afterAll(async () => {
   await scratch[Symbol.asyncDispose]();
 });
 
-test("the packed command runs on every Node that is supported, and needs no registry", async () => {
+test("the packed command runs, and needs no registry", async () => {
   const packed = await run("npm", ["pack", "--pack-destination", scratch.path], root);
   expect(packed).toMatchObject({ code: 0 });
   const [tarball = ""] = readdirSync(scratch.path).filter((name) => name.endsWith(".tgz"));
@@ -138,12 +138,19 @@ test("the packed command compares Meridian with the floor", async () => {
   expect(row?.floor).toBeGreaterThan(0);
 });
 
-test.for(["20", "22", "24"])("it runs on Node %s", async (version, context) => {
-  const folder = join(scratch.path, `node-${version}`);
+test("on Node 24, the packed command says in one line what it needs", async (context) => {
+  const folder = join(scratch.path, "node-24");
   mkdirSync(folder);
-  const got = await run("npm", ["install", ...quietly, `node@${version}`], folder);
-  skipOffline(context, got);
-  expect(await used("packed", join(folder, "node_modules/node/bin/node"))).toEqual(worked);
+  skipOffline(context, await run("npm", ["install", ...quietly, "node@24"], folder));
+  const node = join(folder, "node_modules/node/bin/node");
+  expect(await run(node, [join(scratch.path, "packed/bin/meridian"), "--version"], folder)).toEqual(
+    {
+      code: 1,
+      output: expect.stringMatching(
+        /^Meridian needs Node 26 or later, and this is Node 24\S+\n$/,
+      ) as string,
+    },
+  );
 });
 
 test("a git address installs the command and the client", async (context) => {
