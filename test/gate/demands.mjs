@@ -21,6 +21,7 @@ export const alone = [
   "test/programs/etcd/own-tests.test.ts",
   // On a starved machine, an election is not needless, and a failover outlasts a door's patience.
   "test/programs/region-loss/failover.test.ts",
+  "test/system/deployment/build-way.test.ts",
   "test/system/failover/losses.test.ts",
   "test/system/failover/sick-site.test.ts",
   "test/system/failover/strains.test.ts",

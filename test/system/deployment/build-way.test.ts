@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { join } from "node:path";
 
 import { readNodeConfig } from "@meridian/server/config";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import { Platform } from "../support/platform.ts";
 import { program, root } from "../support/program.ts";
@@ -43,6 +43,8 @@ test("on seven local regions, the shop takes orders in one that is cut off", asy
   expect.assert(copy !== undefined);
   await type(copy);
   await shell.run(`${quickNpx}; export MERIDIAN_TOPOLOGY=${join(platform.data, "topology.yaml")}`);
+  // The later pages would wait for this platform for ever.
+  onTestFinished(async () => void (await shell.run("unset MERIDIAN_TOPOLOGY")));
   const connection = at("deploy/examples/platform.mjs");
   const [endpoint = ""] = platform.endpoints["regional"]?.["us-west"] ?? [];
   writeFileSync(connection, readFileSync(connection, "utf8").replace("127.0.0.1:7411", endpoint));
@@ -56,7 +58,6 @@ test("on seven local regions, the shop takes orders in one that is cut off", asy
   const { output, code } = await shell.run(day.command, 180_000);
   expect(output.trimEnd().split("\n").slice(0, -1)).toEqual(day.output);
   expect(code).toBe(0);
-  await shell.run("unset MERIDIAN_TOPOLOGY");
 });
 
 test("a new user gets three regions with TLS, which survive the loss of one", async () => {

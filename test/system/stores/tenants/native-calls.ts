@@ -143,7 +143,12 @@ export function callsAgainst(root: string, lease: object) {
   const names = { name: root.split("/")[2], key: "a", region, group: "a", target: "a" };
   const opening = { cluster: region, path: "/meridian.v1.Peer/Forward" };
   const aimed = { ...names, root, prefix: root, path, session, amount: 1, opening };
-  const own = { ...operations, sync: { path }, request: { get: { path } }, hello: lease };
+  const own = {
+    ...operations,
+    sync: { path },
+    request: { get: { path } },
+    hello: { ...lease, knowsGroups: true },
+  };
   const everyMethod = [...nativeMethods.keys()]
     // Only the process that runs a local platform has that service.
     .filter((method) => !method.startsWith("LocalPlatform/"))
