@@ -44,7 +44,9 @@ test("on seven local regions, the shop takes orders in one that is cut off", asy
   await type(copy);
   await shell.run(`${quickNpx}; export MERIDIAN_TOPOLOGY=${join(platform.data, "topology.yaml")}`);
   // The later pages would wait for this platform for ever.
-  onTestFinished(async () => void (await shell.run("unset MERIDIAN_TOPOLOGY")));
+  onTestFinished(async () => {
+    await shell.run("unset MERIDIAN_TOPOLOGY");
+  });
   const connection = at("deploy/examples/platform.mjs");
   const [endpoint = ""] = platform.endpoints["regional"]?.["us-west"] ?? [];
   writeFileSync(connection, readFileSync(connection, "utf8").replace("127.0.0.1:7411", endpoint));
