@@ -19,6 +19,7 @@ import {
   type OfferedWrite,
   OtherClusters,
   type Place,
+  type Lacking,
   prepareDigest,
   quotasResponse,
   ReaderBalance,
@@ -37,7 +38,6 @@ import { SitePace } from "./health/site-pace.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
-import type { Lacking } from "./membership/abilities.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { RaftMembership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";

@@ -12,7 +12,7 @@ import {
 } from "@meridian/consensus";
 import { invariant, type PeerTransport, type TakenPosition } from "@meridian/transport";
 import type { Command, Tree } from "@meridian/tree";
-import { encodeCommand, every, inStep, type OfferedWrite } from "@meridian/serving";
+import { encodeCommand, every, inStep, type Lacking, type OfferedWrite } from "@meridian/serving";
 import type { ISettleMark } from "@meridian/wire";
 import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";
@@ -24,7 +24,6 @@ import { LeaderWatch } from "./leadership/leader-watch.ts";
 import { PromiseRecord } from "./leadership/promise-record.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
-import type { Lacking } from "./membership/abilities.ts";
 import { checkReadable, isOutdated } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import type { CountedPeers } from "./peers/counted-peers.ts";

@@ -1,3 +1,4 @@
+export { abilities, type Lacking, releasedAbilities } from "./abilities.ts";
 export type { AuditedAct, AuditedCaller, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export {

@@ -1,5 +1,6 @@
 import type { Position, Tree } from "@meridian/tree";
 import type { Encodable, IBackendAge, IRequest, IResponse, IWriteTicket } from "@meridian/wire";
+import type { Lacking } from "./abilities.ts";
 import type { OtherClusters } from "./clusters/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
 import type { TableWriting } from "./writes/table-write.ts";
@@ -75,6 +76,8 @@ export interface ServingNode {
    * node that cannot reach it sends nothing that a client would treat as a keep-alive.
    */
   readonly vouches: boolean;
+  /** The abilities that the cluster may not use until its upgrade is finalized. Not on an edge. */
+  readonly lacking?: Lacking;
   /**
    * Why the cluster rejects writes that add data (disk or memory is full). Undefined if it accepts
    * them.

@@ -35,6 +35,7 @@ export type FindingKind =
   | "other-platform"
   | "authority-moved"
   | "upgrade"
+  | "open"
   | "absent";
 
 /** One thing that is wrong, or that could not be determined. */

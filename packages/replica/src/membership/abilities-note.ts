@@ -1,6 +1,6 @@
 import type { Configuration } from "@meridian/consensus";
 import { StorageError } from "@meridian/storage";
-import { abilities, type Lacking, releasedAbilities } from "./abilities.ts";
+import { abilities, type Lacking, releasedAbilities } from "@meridian/serving";
 
 /** Key of the note that lists the formats every member can read. It is not a valid node name. */
 const key = "#abilities";

@@ -1,7 +1,6 @@
 import { type Configuration, membersOf, type NodeId } from "@meridian/consensus";
-import type { Log } from "@meridian/serving";
+import type { Lacking, Log } from "@meridian/serving";
 import type { Replica } from "../replica.ts";
-import type { Lacking } from "./abilities.ts";
 import { isOutdated, lackingIn, withAbilities } from "./abilities-note.ts";
 import type { Plan } from "./membership-plan.ts";
 

@@ -4,7 +4,7 @@
  */
 import { standIn } from "@meridian/serving/harness";
 import { expect, test } from "vitest";
-import { abilities, releasedAbilities } from "../../src/membership/abilities.ts";
+import { abilities, releasedAbilities } from "@meridian/serving";
 import { codeOf, type Group, Scene, SessionClient } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };

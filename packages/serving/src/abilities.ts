@@ -1,11 +1,12 @@
 /**
  * What this release can do and the previous one cannot. During a rolling upgrade the members of a
  * cluster run both, and each must be able to go back. So a cluster uses none of these until an
- * operator finalizes the upgrade: code that needs one asks `GroupMember.lacking` first.
+ * operator finalizes the upgrade: code that needs one asks `ServingNode.lacking` first.
  *
  * - `named-releases`: every node names its release in its calls, so those that do not are refused.
+ * - `safe-defaults`: entries and records hold the choices that the previous release left unsaid.
  */
-export const abilities = ["named-releases"] as const;
+export const abilities = ["named-releases", "safe-defaults"] as const;
 
 /** The name of an ability. */
 type Ability = (typeof abilities)[number];
