@@ -11,6 +11,12 @@ export {
 } from "./access/access-table.ts";
 export { refuseByRules } from "./access/access-check.ts";
 export {
+  type IdentityScope,
+  unmatchedCallerRegion,
+  unmatchedIdentity,
+  unmatchedVerb,
+} from "./access/names.ts";
+export {
   parseRevocations,
   type Revocation,
   revocationsPath,
@@ -188,6 +194,8 @@ export {
   quotasPath,
   regionTemplate,
   tablesPath,
+  unmatchedPath,
+  unmatchedRegion,
   validatePath,
   type Zone,
   zoneOf,
