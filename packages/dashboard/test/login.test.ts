@@ -103,3 +103,38 @@ test("tokens that cannot be checked, or are too many, are refused; the secret is
   for (let at = 0; at < 64; at += 1) expect(await who(bearer(`user-${at}`))).toBe(`user-${at}`);
   expect([await who(bearer("user-ann")), await who(bearer(secret))]).toEqual([503, "own"]);
 });
+
+test.each(["address", "single-use address", "form"])(
+  "logging out ends a login by %s, in every tab and for its cookie",
+  async (way) => {
+    const { dashboard, ask, who, secret } = await locked();
+    const enter = async () => {
+      if (way === "form") return cookieOf(await ask("/login", form(secret)));
+      return cookieOf(await ask(way === "address" ? dashboard.url : dashboard.newSingleUseUrl()));
+    };
+    const tabs = [await enter(), await enter()];
+    const streams = await Promise.all(tabs.map((headers) => ask("/api/stream", { headers })));
+    await ask("/logout", { method: "POST", headers: tabs[1] });
+    expect(await Promise.all(tabs.map(who))).toEqual([401, 401]);
+    await Promise.all(streams.map((stream) => stream.text()));
+    expect(await who(await enter())).toBe("own");
+  },
+);
+
+test("a logout without the cookie ends no login", async () => {
+  const { dashboard, ask, who } = await locked();
+  const headers = cookieOf(await ask(dashboard.url));
+  await ask("/logout", { method: "POST" });
+  await ask("/logout", { method: "POST", headers: { cookie: `${headers.cookie}x` } });
+  expect(await who(headers)).toBe("own");
+});
+
+test("a browser's second login ends its first, which it could no longer log out of", async () => {
+  const { dashboard, ask, who } = await locked();
+  const first = cookieOf(await ask("/login", form("user-ann")));
+  const second = cookieOf(await ask(dashboard.url, { headers: first }));
+  expect([await who(first), await who(second)]).toEqual([401, "own"]);
+  // A further tab of the same login ends nothing.
+  await ask(dashboard.url, { headers: second });
+  expect(await who(second)).toBe("own");
+});

@@ -14,7 +14,7 @@ import type { VisitorApi } from "./visit.ts";
 export class Login {
   /** The login secret, which is valid while the dashboard runs. */
   readonly secret: string = newSecret();
-  readonly #own: TokenVisit;
+  #own: TokenVisit;
   readonly #tokens: TokenVisits | undefined;
   /** Digests of the single-use secrets. */
   readonly #passcodes = new Set<string>();
@@ -45,7 +45,7 @@ export class Login {
     const [, bearer] = /^bearer +(.+)$/i.exec(exchange.req.header("authorization") ?? "") ?? [];
     if (bearer !== undefined) return (await this.#admit(bearer)).visit;
     const cookie = cookieOf(exchange);
-    if (digestOf(cookie) === digestOf(this.#own.cookie)) return this.#own.visit;
+    if (this.#isOwn(cookie)) return this.#own.visit;
     const token = this.#tokens?.tokenOf(cookie);
     return token === undefined ? undefined : (await this.#admit(token)).visit;
   }
@@ -63,7 +63,7 @@ export class Login {
           "use the one printed when the dashboard last started",
       );
     }
-    return redirectHome(exchange, this.#own.cookie);
+    return this.#enter(exchange, this.#own);
   }
 
   /**
@@ -72,13 +72,28 @@ export class Login {
    */
   async enterByForm(exchange: Exchange): Promise<Response> {
     const token = new URLSearchParams(await readBody(exchange)).get("token") ?? "";
-    return redirectHome(exchange, (await this.#admit(token.trim())).cookie);
+    return this.#enter(exchange, await this.#admit(token.trim()));
   }
 
-  /** Deletes a browser's cookie. For a token login, this ends the visit in all browsers. */
+  /** Ends a browser's login, and with it that of all browsers with the same secret or token. */
   leave(exchange: Exchange): Response {
-    this.#tokens?.end(cookieOf(exchange));
+    this.#end(cookieOf(exchange));
     return redirectHome(exchange, undefined);
+  }
+
+  /** A browser has one cookie, so it could never log out of a login whose cookie is replaced. */
+  #enter(exchange: Exchange, { cookie }: TokenVisit): Response {
+    const former = cookieOf(exchange);
+    if (digestOf(former) !== digestOf(cookie)) this.#end(former);
+    return redirectHome(exchange, cookie);
+  }
+
+  /** Voids a cookie, and closes the pages of its visit. */
+  #end(cookie: string): void {
+    this.#tokens?.end(cookie);
+    if (!this.#isOwn(cookie)) return;
+    this.#own = { visit: this.#own.visit, cookie: newSecret() };
+    this.#own.visit.endStreams();
   }
 
   async #admit(given: string): Promise<TokenVisit> {
@@ -90,6 +105,10 @@ export class Login {
     }
     if (!/^[\w.~+/=-]+$/.test(given)) throw new HttpRefusal(401, "the bearer token is malformed");
     return await this.#tokens.ofToken(given);
+  }
+
+  #isOwn(cookie: string): boolean {
+    return digestOf(cookie) === digestOf(this.#own.cookie);
   }
 
   #isSecret(given: string): boolean {

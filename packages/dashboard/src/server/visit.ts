@@ -92,13 +92,18 @@ export class VisitorApi {
     return await reply(exchange, question(new URL(url).searchParams));
   }
 
+  /** Ends the streams of open pages. */
+  endStreams(): void {
+    for (const watcher of this.#watchers) watcher.end();
+    this.#watchers.clear();
+  }
+
   /** Ends the streams of open pages, and releases the platform. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     clearInterval(this.#recording);
     clearTimeout(this.#rest);
-    for (const watcher of this.#watchers) watcher.end();
-    this.#watchers.clear();
+    this.endStreams();
     await this.#observer.rest();
     await this.#platform.close?.();
   }
@@ -119,6 +124,7 @@ export class VisitorApi {
       if (this.#watchers.size > 0) return;
       clearInterval(this.#timer);
       this.#timer = undefined;
+      clearTimeout(this.#rest);
       this.#rest = setTimeout(() => void this.#observer.rest(), restAfterMs).unref();
     });
     // Unless another page is open, the last message may be hours old.
