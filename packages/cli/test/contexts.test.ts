@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { createAuthority, issueCertificate } from "@meridian/security";
 import { Command } from "commander";
 import {
@@ -170,4 +170,31 @@ test("the current context names no platform beside a fleet file that is planned"
   const lose = new Command("plan").command("lose").option("--context <name>");
   takeContext(lose.setOptionValue("fleet", "fleet.yaml"));
   expect(lose.opts()).toEqual({ fleet: "fleet.yaml" });
+});
+
+test("beside a local platform, the current context is neither taken nor passed over", () => {
+  const home = process.cwd();
+  process.chdir(directory);
+  onTestFinished(() => process.chdir(home));
+  mkdirSync(".meridian");
+  writeFileSync(".meridian/topology.yaml", "nodes: []");
+  const endpointsOf = (group: string, ...args: readonly string[]): unknown => {
+    const command = new Command(group).command("x").option("--context <name>");
+    command.option("--topology <file>").parse(args, { from: "user" });
+    takeContext(command);
+    return command.opts()["endpoints"];
+  };
+  expect(endpointsOf("store")).toBeUndefined();
+
+  add("prod", { endpoints: "a:7400" });
+  expect(() => endpointsOf("store")).toThrow(
+    "--context prod or --topology .meridian/topology.yaml",
+  );
+  expect(endpointsOf("store", "--context", "prod")).toBe("a:7400");
+  expect(endpointsOf("store", "--topology", ".meridian/topology.yaml")).toBeUndefined();
+  expect(endpointsOf("chaos")).toBeUndefined();
+
+  add("here", { topology: ".meridian/topology.yaml" });
+  use("here");
+  expect(endpointsOf("store")).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 
 import { parseAddress, plainValue, readText, withoutScheme } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
@@ -9,21 +10,23 @@ import type { Command } from "commander";
 import { callerRegionFlag } from "../command/options.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
 import { localTopology, namesPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
+import { usageError } from "../failure/command-error.ts";
 import { nonEmptyVariable, variable } from "../text/empty-values.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";
 
 /**
  * Fills in the platform, region and certificates from a context where the command line omits them.
  * Precedence, highest first: options, the environment, a context named by `--context` or
- * `$MERIDIAN_CONTEXT`, a local platform in this directory, the current context. Call it before the
- * command runs.
+ * `$MERIDIAN_CONTEXT`, a local platform in this directory or the current context. Call it before
+ * the command runs.
+ * @throws {CommandError} a usage error if the last two both exist, and nothing says which is meant.
  */
 export function takeContext(command: Command): void {
   if (!command.options.some(({ long }) => long === "--context")) return;
   const options = command.optsWithGlobals<Record<string, string | undefined>>();
   const asked = options["context"] ?? nonEmptyVariable("MERIDIAN_CONTEXT") ?? "";
   const isNamed = namesPlatform(options);
-  const context = contextFor(asked, isNamed);
+  const context = contextFor(command, asked, isNamed);
   const tokenFile = tokenFileOf(command, context);
   chooseToken(tokenFile);
   if (context === undefined) {
@@ -109,14 +112,24 @@ function addressesIn(file: string): readonly string[] {
   }
 }
 
-function contextFor(asked: string, isNamed: boolean): Context | undefined {
+function contextFor(command: Command, asked: string, isNamed: boolean): Context | undefined {
   if (asked !== "") return findContext(readContexts(), asked);
   if (isNamed) return undefined;
   // An empty variable must not select the default platform.
   for (const name of ["ENDPOINTS", "TOPOLOGY", "CONTEXT"]) variable(`MERIDIAN_${name}`);
-  if (existsSync(localTopology)) return undefined;
   const contexts = readContexts();
-  return contexts.current === undefined ? undefined : findContext(contexts, contexts.current);
+  const { current } = contexts;
+  if (current === undefined) return undefined;
+  const context = findContext(contexts, current);
+  if (!existsSync(localTopology) || context.topology === resolve(localTopology)) return context;
+  // Only a local platform takes faults, and only a topology file can name one.
+  const isLocalOnly = command.parent?.name() === "chaos" && context.topology === undefined;
+  if (isLocalOnly || plansFleet(command)) return undefined;
+  throw usageError(
+    `the current context is ${current}, but this directory has a local platform. ` +
+      `Say which you mean, with --context ${current} or --topology ${localTopology} ` +
+      "(or set MERIDIAN_CONTEXT or MERIDIAN_TOPOLOGY)",
+  );
 }
 
 /**
