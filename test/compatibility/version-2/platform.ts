@@ -6,7 +6,8 @@ import { join } from "node:path";
 import type * as client from "@meridian/client";
 
 import { until } from "../../system/support/condition.ts";
-import { cleanEnvironment, untilEnd } from "../../system/support/program.ts";
+import { cleanEnvironment, program, untilEnd } from "../../system/support/program.ts";
+import { withUpgradeSteps } from "../upgrade-steps.ts";
 import { addressOf, type Listener, writeConfigurations, writeFleetFile } from "./configurations.ts";
 
 /** The built programs of a release. */
@@ -134,7 +135,8 @@ export class Platform {
       MERIDIAN_TOKEN_FILE: "keys/root.token",
       ...this.#layout.environment,
     };
-    return spawn(process.execPath, [this.#release.program, ...line.split(" ")], {
+    const given = this.#release.program === program ? withUpgradeSteps(line) : line;
+    return spawn(process.execPath, [this.#release.program, ...given.split(" ")], {
       cwd: this.folder,
       env,
       stdio: ["ignore", "pipe", "pipe"],

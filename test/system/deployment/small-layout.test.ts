@@ -35,7 +35,7 @@ test("three nodes serve a store through the loss of a region, and grow", async (
   await run("meridian backup create --to backups --path /stores");
   await run("meridian backup create --to backups");
   await run("meridian store create later --protocol etcd");
-  await run("meridian backup restore --to backups", "meridian: kept the present stores…");
+  await run("meridian backup restore --to backups --yes", "meridian: kept the present stores…");
   await run("meridian store show later");
 
   const { regions, nodes } = parse(block(...grow)) as Maps;

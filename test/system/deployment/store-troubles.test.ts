@@ -131,7 +131,9 @@ test("each trouble of a store shows everywhere, and its runbook cures it", async
   for (const { store } of troubles) expect(output).toContain(`store ${store}`);
   expect(output).not.toContain("store healthy");
   expect(code).toBe(8);
-  await run(`${put("healthy", "key", 100)} && meridian store restore healthy --from-store growing`);
+  await run(
+    `${put("healthy", "key", 100)} && meridian store restore healthy --from-store growing --yes`,
+  );
 
   const fired: Alert[] = [];
   for (const { store, alert } of troubles) {

@@ -78,7 +78,7 @@ test("a restart and a store's restore keep the cluster id, and a clone has its o
   await zookeeper.work(10);
   const { zxid } = zookeeper;
   for (const store of ["patroni", "kafka"])
-    await platform.must("store", "restore", store, "--from", at("stores"));
+    await platform.must("store", "restore", store, "--from", at("stores"), "--yes");
   expect(await etcd.work()).toMatchObject({ id });
   expect((await zookeeper.work()).zxid).toBeGreaterThan(zxid);
   await platform.stop("eu");

@@ -35,7 +35,7 @@ test("a store's keys keep their revisions through a restore, and the move after 
   expect(await door.list("/own/")).toEqual(keys);
 
   // The latest state is without the store, so a restore of its root has to name an earlier one.
-  await platform.must("store", "rm", "moved", "--delete-data");
+  await platform.must("store", "rm", "moved", "--delete-data", "--yes");
   await until("a backup", 60_000, () => platform.must("backup", "create", "--to", place));
   const restore = platform.must("backup", "restore", "--to", place, "--path", "/stores/moved");
   await expect(restore).rejects.toThrow(/store moved does not exist at that moment: .* --at /);

@@ -64,7 +64,7 @@ test("a cap refuses, shows everywhere, outlasts a restart, and can be lifted", a
   await measured(/^meridian_alarm\{kind="store-limited"\} 0$/m);
   expect(await must("store ls")).not.toContain("throttled");
 
-  await must("store rm s --delete-data");
+  await must("store rm s --delete-data --yes");
   const isGone = async () => !/store="(s|\/stores\/s)"/.test(await page()) || undefined;
   await until("the store's series are gone", 15_000, isGone);
 });

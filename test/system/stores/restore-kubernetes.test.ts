@@ -92,7 +92,7 @@ test("Kubernetes comes from etcd's snapshot, and returns to the moment before a 
     /created {2}\/registry\/configmaps\/shop\/cart\n[^]*deleted {2}\S+shop\/stray/,
   );
   expect(await client.list(maps)).toHaveLength(1);
-  await useDuring(neighbour, platform.must(...restore));
+  await useDuring(neighbour, platform.must(...restore, "--yes"));
   // The API server may refuse a list while it refills its cache. Its first answer must be right.
   expect(await until("the API server lists", 60_000, () => objects())).toEqual(before);
   expect(await until("its cache lists", 60_000, () => objects("?resourceVersion=0"))).toEqual(

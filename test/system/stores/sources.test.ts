@@ -79,7 +79,16 @@ test("a snapshot, a clone and the clone's own snapshot each give etcd's state", 
   expect(await stateOf(clone)).toEqual(original);
   await ctl(clone, `snapshot save ${file("own.db")}`);
   expect(await imported.put("later", "")).toBeGreaterThan(2 ** 30);
-  const restore = ["store", "restore", "imported", "--from-snapshot", file("own.db"), "-o", "json"];
+  const restore = [
+    "store",
+    "restore",
+    "imported",
+    "--yes",
+    "--from-snapshot",
+    file("own.db"),
+    "-o",
+    "json",
+  ];
   const plan = { created: [], changed: [], deleted: ["later"], changesUsers: false };
   expect(JSON.parse(await platform.must(...restore, "--dry-run"))).toMatchObject(plan);
   expect(JSON.parse(await platform.must(...restore))).toMatchObject({ source: { leases: 2 } });
@@ -109,9 +118,9 @@ test("content with authentication comes with a warning of the native port", asyn
     (await platform.command("store", ...line.split(" "), "--from-snapshot", file(snapshot))).stderr;
   const warning = /authentication guards only the doors.*--allow/;
   expect(await notesOf("create warned --dry-run", "open.db")).not.toMatch(warning);
-  for (const line of ["create warned", "restore warned"])
+  for (const line of ["create warned", "restore warned --yes"])
     expect(await notesOf(line, "etcd/member/snap/db"), `store ${line}`).toMatch(warning);
-  await platform.must("store", "rm", "warned", "--delete-data");
+  await platform.must("store", "rm", "warned", "--delete-data", "--yes");
 }, 180_000);
 
 test("a damaged file gets a clear error, and leaves nothing", async () => {
@@ -191,7 +200,7 @@ test("a dry run is refused by the servers, and both runs say first what changes"
     expect(await platform.command(...unfit, ...flags)).toMatchObject(refused);
   }
   await ctl(await create("team"), "user add bob:secret");
-  const restore = ["store", "restore", "team", "--from-snapshot", file("long.db")];
+  const restore = ["store", "restore", "team", "--yes", "--from-snapshot", file("long.db")];
   for (const flags of [["--dry-run"], []]) {
     const { code, stderr } = await platform.command(...restore, ...flags);
     const [first] = stderr.split(/checking|sending/);

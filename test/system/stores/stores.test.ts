@@ -43,7 +43,7 @@ test("a store serves at the printed line, and keeps its data unless that is dele
   await expect(door.list("/a/")).rejects.toThrow("fetch failed");
   await create();
   expect(await door.list("/a/")).toHaveLength(1);
-  await platform.must("store", "rm", "shop", "--delete-data");
+  await platform.must("store", "rm", "shop", "--delete-data", "--yes");
   expect(await (await etcdStore("shop")).list("/a/")).toEqual([]);
   await expect(door.list("/a/")).rejects.toThrow("fetch failed");
 }, 120_000);
@@ -102,7 +102,7 @@ test("a store in the place of a deleted one has neither its history nor its leas
   const old = await etcdStore("again");
   await old.grant(600);
   const revision = await old.put("/secret/key", "1");
-  await platform.must("store", "rm", "again", "--delete-data");
+  await platform.must("store", "rm", "again", "--delete-data", "--yes");
   const next = await etcdStore("again");
   expect(await next.leases()).toEqual([]);
   await expect(next.list("/secret/", { revision })).rejects.toThrow("compacted");

@@ -86,7 +86,7 @@ test("an open platform needs a login only if its dashboard is reached from elsew
   await using open = start([], cluster.environment);
   await using readOnly = start(["--read-only"], cluster.environment);
   await using proxied = start(["--host", "ops.example.net"], cluster.environment);
-  await using wide = start(["--listen", "0.0.0.0:0"], cluster.environment);
+  await using wide = start(["--listen", "0.0.0.0:0", "--plain-text"], cluster.environment);
   const statuses = async (dashboard: RunningCommand, more = {}): Promise<readonly number[]> => {
     const node = `http://127.0.0.1:${(await addressOf(dashboard)).port}/v1/local-1`;
     const headers = { ...json, ...more };
@@ -98,7 +98,6 @@ test("an open platform needs a login only if its dashboard is reached from elsew
   expect(await statuses(open)).toEqual([200, 200]);
   expect(await statuses(readOnly)).toEqual([200, 403]);
   expect(await statuses(wide)).toEqual([401, 401]);
-  expect(wide.stderr).toContain("sent over the network in plain text");
   // The node would accept any token, because it also serves callers that have none.
   expect(await statuses(proxied, { authorization: "Bearer any" })).toEqual([401, 401]);
   const secret = (await addressOf(proxied)).searchParams.get("secret");
@@ -147,4 +146,10 @@ test.each([
 ])("%j is a usage error", async (flags, cause) => {
   const { code, stderr } = await meridian(["dashboard", ...flags]);
   expect([code, stderr]).toEqual([2, expect.stringContaining(cause)]);
+});
+
+test("beyond loopback, the dashboard sends no login in plain text unless told to", async () => {
+  const line = "dashboard --no-open --listen 0.0.0.0:0 --endpoints 127.0.0.1:1";
+  const { code, stderr } = await meridian(line.split(" "));
+  expect([code, stderr]).toEqual([2, expect.stringContaining("or --plain-text")]);
 });

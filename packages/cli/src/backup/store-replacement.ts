@@ -6,11 +6,11 @@ import type { DataOptions } from "../data/options.ts";
 import { check, send } from "../fleet/store-sending.ts";
 import { compactionOf } from "../fleet/store-settings.ts";
 import { tellFaults } from "../fleet/stores.ts";
-import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
+import { confirmLoss } from "../output/confirmation.ts";
 import { note } from "../output/print.ts";
 
 /**
- * Has the operator at a terminal confirm each of the stores that `backup restore` may replace.
+ * Has the operator confirm each of the stores that `backup restore` may replace.
  * Returns the function that sends a store its content.
  * @throws {CommandError} if a store is not confirmed.
  */
@@ -18,7 +18,7 @@ export async function confirmedSender(
   replaceable: readonly KnownStore[],
   options: DataOptions & { readonly yes?: true },
 ): Promise<Parameters<StoreRestores["run"]>[1]["send"]> {
-  const isAsking = shouldAsk(options);
+  const isAsking = !options.yes;
   const confirmed = new Map(isAsking ? replaceable.map(({ name, id }) => [name, id]) : []);
   for (const name of confirmed.keys())
     // oxlint-disable-next-line no-await-in-loop -- a terminal takes one answer at a time

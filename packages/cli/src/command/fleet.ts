@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 
 import {
   collect,
@@ -199,6 +199,9 @@ function addDashboard(program: Command): void {
     )
     .option("--tls-certificate <file>", "serve HTTPS with this certificate")
     .option("--tls-key <file>", "private key for --tls-certificate")
+    .addOption(
+      new Option("--plain-text", "serve plain HTTP beyond loopback").conflicts("tlsCertificate"),
+    )
     .option("--read-only", "disable all actions, so that nothing is written to the platform")
     .option("--no-open", "do not open a browser")
     .addHelpText(

@@ -72,7 +72,7 @@ function addRemove(store: Command): void {
   ])
     .option("--delete-data", "delete its data, zone and quota, also after an earlier removal")
     .option("--dry-run", "run the servers' checks, and only show what would be removed")
-    .option("--yes", "with --delete-data: do not ask at a terminal")
+    .option("--yes", "with --delete-data: do not ask; required without a terminal")
     .action(async (name: string, options: RemoveOptions) => {
       process.exitCode = await (await import("../fleet/store-removal.ts")).remove(name, options);
     });

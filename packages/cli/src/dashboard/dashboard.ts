@@ -20,6 +20,7 @@ export interface DashboardChoice extends PlatformChoice {
   readonly host?: readonly string[];
   readonly tlsCertificate?: string;
   readonly tlsKey?: string;
+  readonly plainText?: true;
   readonly readOnly?: true;
   readonly open: boolean;
 }
@@ -34,14 +35,11 @@ type Serving = Pick<
 export async function dashboard(choice: DashboardChoice): Promise<void> {
   const { listen, host: hosts = [], readOnly: isReadOnly } = choice;
   for (const name of hosts) checkHostName(name);
+  checkPlainText(choice);
   const tls = certificateOf(choice);
   const onChange = (change: Change): void => note(lineOf(change));
   const serving = { hosts, tls, isReadOnly, onChange, recordsAlways: true };
   const served = await openDashboard(choice, listen, serving);
-  if (tls === undefined && !isLoopback(listen)) {
-    const remedy = "add --tls-certificate and --tls-key";
-    note(`warning: credentials and data are sent over the network in plain text; ${remedy}`);
-  }
   // A space follows the secret, so that terminals do not include punctuation in the link.
   const end = served.url.endsWith("/")
     ? "; press Ctrl-C to stop"
@@ -100,6 +98,16 @@ function checkHostName(name: string): void {
   if (isIP(name) !== 0 || /^[\w-]+(?:\.[\w-]+)*$/.test(name)) return;
   throw usageError(
     `--host must be a name such as ops.example.net, without a scheme or port; found ${name}`,
+  );
+}
+
+/** Refuses to send logins and data over the network unencrypted, unless that was chosen. */
+function checkPlainText({ listen, tlsCertificate, tlsKey, plainText }: DashboardChoice): void {
+  if (parseAddress(listen) === undefined || isLoopback(listen)) return;
+  if (plainText === true || (tlsCertificate ?? tlsKey) !== undefined) return;
+  throw usageError(
+    `at ${listen}, logins and data would cross the network in plain text: add ` +
+      "--tls-certificate and --tls-key, or --plain-text behind a proxy that has TLS",
   );
 }
 

@@ -5,7 +5,7 @@ import type { IStore } from "@meridian/wire";
 
 import type { DataOptions } from "../data/options.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
+import { confirmLoss } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { callStores, find, jsonOf, tellFaults } from "./stores.ts";
 
@@ -26,7 +26,7 @@ const refusalCodes = ["NO_NODE", "BAD_ARGUMENTS", "BAD_VERSION"];
 export async function remove(name: string, options: RemoveOptions): Promise<ExitCode> {
   const { deleteData = false } = options;
   if (options.dryRun) return await tellPlan(name, options);
-  const storeId = deleteData && shouldAsk(options) ? await confirmedId(name, options) : undefined;
+  const storeId = deleteData && !options.yes ? await confirmedId(name, options) : undefined;
   const limit = deleteData ? { timeout: options.timeout ?? deletionMs } : {};
   if (deleteData) note(`closing the doors of ${name}, and deleting its data`);
   const ended = new AbortController();

@@ -14,7 +14,7 @@ import { isPrivate } from "@meridian/tree";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
+import { confirmLoss } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { inheritedPrivacy, lostPrivacy, openNativePort, strictestOf } from "./store-privacy.ts";
 import { compactionOf } from "./store-settings.ts";
@@ -68,7 +68,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
       return await tellPlan(source, now, options);
     }
     const facts = factsOf(source);
-    if (shouldAsk(options)) {
+    if (!options.yes) {
       // A refusal that does not depend on the content comes before the question.
       await check(meant, { ...source, nodes: [], leases: [] }, options);
       const origin = options.fromSnapshot ?? `store ${facts.store ?? options.fromStore ?? name}`;

@@ -1,19 +1,17 @@
 import { createInterface } from "node:readline/promises";
 
-import { CommandError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { note } from "./print.ts";
 
-/** Whether to ask before a store loses its data: a person must see the question, and can answer. */
-export function shouldAsk({ yes }: { readonly yes?: true }): boolean {
-  return yes !== true && process.stdin.isTTY && process.stderr.isTTY;
-}
-
 /**
  * Says what a store will lose, and has the operator type its name.
- * @throws {CommandError} on any other answer, on Ctrl-C and at the end of the input.
+ * @throws {CommandError} on any other answer, on Ctrl-C, at the end of the input, and without a
+ * terminal at which a person sees the question and can answer.
  */
 export async function confirmLoss(name: string, loss: string): Promise<void> {
+  if (!process.stdin.isTTY || !process.stderr.isTTY)
+    throw usageError(`${loss}; confirm with --yes`);
   note(loss);
   const prompt = "Type the name of the store to confirm: ";
   const terminal = createInterface({ input: process.stdin, output: process.stderr, prompt });

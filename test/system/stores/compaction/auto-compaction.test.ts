@@ -40,7 +40,7 @@ test("the setting outlasts a restart, and goes with a clone and a backup", async
   await must("store create never --from-store s --auto-compaction-retention 0");
   const place = join(scratch.path, "backups");
   await must(`backup create --to ${place}`);
-  for (const name of ["clone", "never"]) await must(`store rm ${name} --delete-data`);
+  for (const name of ["clone", "never"]) await must(`store rm ${name} --delete-data --yes`);
   await must(`backup restore --to ${place} --path /stores`);
   const counting = { autoCompaction: { retentionMs: 0, retentionRevisions: 500 } };
   expect(JSON.parse(await must("store ls -o json"))).toMatchObject({

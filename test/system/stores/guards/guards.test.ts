@@ -101,7 +101,7 @@ test("the clone of a private store is private, unless its flags say otherwise", 
   expect(stderr).toContain("the source is private, but store open is not");
 });
 
-test("a command that destroys data asks at a terminal, and only there", async (context) => {
+test("destroying data needs an answer at a terminal, or --yes", async (context) => {
   context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
   const hasKey = async () => (await command("get /stores/doomed/key")).code === 0;
   await must("store create blank --protocol etcd");
@@ -116,12 +116,16 @@ test("a command that destroys data asks at a terminal, and only there", async (c
   expect(await must(`store ${remove} --dry-run`)).toContain("would be removed, with its data");
   expect(await atTerminal(`store ${restore}`, "yes")).toMatchObject({ code: 1 });
   expect(await atTerminal(`store ${remove}`, "\u0003")).toMatchObject({ code: 1 });
+  for (const line of [restore, remove]) {
+    const { code, stderr } = await command(`store ${line}`);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("confirm with --yes")]);
+  }
   expect(await hasKey()).toBe(true);
 
   expect(await atTerminal(`store ${restore}`, "doomed")).toMatchObject({ code: 0 });
   expect(await hasKey()).toBe(false);
   expect(await atTerminal(`store ${remove} --yes`)).toMatchObject({ code: 0 });
-  await must("store rm blank --delete-data");
+  await must("store rm blank --delete-data --yes");
   expect(await must("store ls --all")).not.toMatch(/doomed|blank/);
 });
 
@@ -129,7 +133,7 @@ test("an answer does not count for a later store of the same name", async (conte
   context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
   await must(`store create reused --protocol etcd ${ports[0]}`);
   const replace = async () => {
-    await must("store rm reused --delete-data");
+    await must("store rm reused --delete-data --yes");
     await must(`store create reused --protocol etcd ${ports[0]}`);
     await must("put /stores/reused/key later");
   };
@@ -139,7 +143,7 @@ test("an answer does not count for a later store of the same name", async (conte
     expect(output).not.toContain("the servers finish");
     expect(await must("get /stores/reused/key")).toMatch(/^later/);
   }
-  await must("store rm reused --delete-data");
+  await must("store rm reused --delete-data --yes");
 });
 
 test("`backup restore` asks at a terminal before its first write", async (context) => {
@@ -154,13 +158,14 @@ test("`backup restore` asks at a terminal before its first write", async (contex
   await put("new");
   const restore = `backup restore ${location} --path /asked`;
   expect(await atTerminal(restore, "no")).toMatchObject({ code: 1 });
+  expect((await command(restore)).stderr).toContain("confirm with --yes");
   expect(await values()).not.toContain("old");
   expect(await atTerminal(restore, "asked")).toMatchObject({ code: 0 });
   expect(await values()).not.toContain("new");
   await put("new");
   expect(await atTerminal(`${restore} --yes`)).toMatchObject({ code: 0 });
   expect(await values()).not.toContain("new");
-  await must("store rm asked --delete-data");
+  await must("store rm asked --delete-data --yes");
 });
 
 test("a clone from a backup is private if its source has become private since", async () => {
@@ -173,7 +178,7 @@ test("a clone from a backup is private if its source has become private since", 
   await must("store set past --allow-all");
   const { stderr } = await command(`store restore past ${source} --dry-run`);
   expect(stderr).toContain("the source is private, but store past is not");
-  for (const name of ["closing", "past"]) await must(`store rm ${name} --delete-data`);
+  for (const name of ["closing", "past"]) await must(`store rm ${name} --delete-data --yes`);
   // The platform no longer knows whom the source allowed.
   const clone = `store create past ${source} ${ports[1]}`;
   expect((await command(clone)).stderr).toContain("private when it was deleted");
@@ -199,7 +204,7 @@ test("a copy that needs a client certificate warns of an open target", async () 
   expect(await copy("import")).not.toContain(warning);
   await must("store set copied --allow-all");
   expect(await copy("migrate cutover --yes --quiet 0 --overwrite")).toContain(warning);
-  for (const name of ["certified", "copied"]) await must(`store rm ${name} --delete-data`);
+  for (const name of ["certified", "copied"]) await must(`store rm ${name} --delete-data --yes`);
 });
 
 test("a backup is restored neither over a protected store nor into it", async () => {

@@ -64,7 +64,7 @@ Examples:
     .option("--at <moment>", "time or log position to restore (default: the latest)")
     .option("--path <path>", "restore only this subtree; a store in it is replaced as a whole")
     .option("--partial", "restore the readable part of a damaged backup")
-    .option("--yes", "do not ask at a terminal before a store is replaced")
+    .option("--yes", "replace stores without asking; required without a terminal")
     .action(async (id: string | undefined, options: RestoreChoice) => {
       const { restore } = await import("../../backup/restore.ts");
       process.exitCode = await restore(id, options);

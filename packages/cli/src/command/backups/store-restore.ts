@@ -11,7 +11,7 @@ export function addStoreRestore(store: Command): void {
     "store restore legacy --from-snapshot etcd.db",
   ]);
   withSources(restore)
-    .option("--yes", "do not ask at a terminal")
+    .option("--yes", "do not ask; required without a terminal")
     .action(async (name: string, options: RestoreOptions) => {
       process.exitCode = await (
         await import("../../fleet/store-restore.ts")
