@@ -288,7 +288,12 @@ test("a visitor logs in by the printed address or a token, and out", async () =>
     "",
   ]);
   await keep("logged-in");
+  const other = await (browser as Browser).newPage();
+  await other.goto(locked.url);
+  await other.waitForSelector("main section");
   await page.click("text=Log out");
+  await other.waitForSelector("#token");
+  await other.close();
   await logIn("bob");
   expect(await page.innerText("[role=alert]")).toBe("no <such> token");
   await keep("login");
