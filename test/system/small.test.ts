@@ -158,6 +158,8 @@ test("a server without a configuration is a platform of one node", async () => {
 test.each([
   [["--listen", "7400"], '--listen must be host:port, such as 127.0.0.1:7400; found "7400"'],
   [["--listen", "0.0.0.0:7400"], "--advertise HOST:PORT"],
+  [["--listen", "0.0.0.0:7400", "--advertise", "127.0.0.1:7400"], "--plain-text"],
+  [["--fleet", "a.yaml", "--node", "a", "--data", "b"], "--data cannot be combined with --fleet"],
   [["--region", "Europe"], "--region: expected a name of lower-case letters"],
   [["--config", "a.yaml", "--data", "b"], "--data cannot be combined with --config"],
 ])("a server told %j is refused", async (args, message) => {

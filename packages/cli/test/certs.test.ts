@@ -111,7 +111,7 @@ test("a changed fleet file names the certificates and renderings that it outdate
     const regions = `regions: { eu: { voters: ${voters} } }`;
     writeFileSync(file, `platform: shop\naddress: "{node}.${domain}:7400"\n${regions}\n`);
     await issueFleet(file, { dir, days });
-    render(file, { to, format: ["config"] });
+    await render(file, { to, format: ["config"] });
   }
   expect(printed.err).toContain("eu-1.pem is not valid for eu-1.b.example.net");
   expect(printed.err).toContain("config/eu-2.yaml is left over from an earlier render");

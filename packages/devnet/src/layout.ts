@@ -8,6 +8,7 @@ import {
   type Topology,
   type TopologyNode,
   usualStorePorts,
+  regionalRoot,
 } from "@meridian/server/topology";
 
 import { type PlacedBackend, settingsOf } from "./backends/placement.ts";
@@ -160,7 +161,7 @@ export class ConfigWriter {
       advertise: address,
       ...(metrics === undefined ? {} : { metrics: { listen: metrics } }),
       ...(this.#traces === undefined ? {} : { traces: { endpoint: this.#traces, sample: 1 } }),
-      ...(doors === undefined ? {} : { doors: { ...doorsOf(doors), ...stores } }),
+      ...(doors === undefined ? {} : { doors: { ...doorsOf(doors, region), ...stores } }),
       ...(backend === undefined ? {} : settingsOf(backend)),
       ...(this.#certificates === undefined
         ? {}
@@ -232,9 +233,10 @@ function ranked(nodes: readonly PlacedNode[]): readonly PlacedNode[] {
   return nodes.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-function doorsOf(doors: PlacedDoors): DoorsConfig {
+function doorsOf(doors: PlacedDoors, region: string): DoorsConfig {
   const doorOf = (system: keyof DoorAddresses) => {
-    return { listen: doors[system], ...(doors.isStrict ? { root: strictRoots[system] } : {}) };
+    const root = doors.isStrict ? strictRoots[system] : regionalRoot(system, region);
+    return { listen: doors[system], root };
   };
   return { zookeeper: doorOf("zookeeper"), etcd: doorOf("etcd") };
 }

@@ -102,7 +102,7 @@ test("each region has doors with a strict root, at another node than its own doo
   const [own, strict] = nodes
     .filter(({ region }) => region === "us-west")
     .map((node) => parseNodeConfig(directory.config(node.name), writer.textOf(node)).doors);
-  expect(own?.etcd).toEqual({ listen: "127.0.0.1:7851" });
+  expect(own?.etcd).toEqual({ listen: "127.0.0.1:7851", root: "/regions/us-west/etcd" });
   expect(strict).toEqual({
     zookeeper: { listen: "127.0.0.1:7862", root: "/global" },
     etcd: { listen: "127.0.0.1:7869", root: "/global/etcd" },

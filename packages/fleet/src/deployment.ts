@@ -1,5 +1,6 @@
 export { compareFleet, type Comparison } from "./deployment/comparison.ts";
 export type { Difference } from "./deployment/differences.ts";
+export { checkFleet } from "./deployment/fleet-check.ts";
 export { scrapePlanOf } from "./deployment/monitoring/scrape.ts";
 export { pendingStep, statusAs } from "./deployment/readiness.ts";
 export { rendered, renderedMark, type Rendering, renderings } from "./deployment/rendering.ts";

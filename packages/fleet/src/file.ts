@@ -3,10 +3,11 @@ export {
   type Fleet,
   type FleetNode,
   hostsOf,
-  impossibleStores,
   nodeConfig,
   parseFleet,
   readFleet,
+  readFleetText,
+  startingConfig,
   warningsOf,
 } from "./deployment/fleet.ts";
 export { fleetSchema, passedKeys } from "./deployment/fleet-schema.ts";

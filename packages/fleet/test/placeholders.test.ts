@@ -44,7 +44,7 @@ test.for([...misspelt, ...foreign])("a fleet file refuses %s in any key", (text)
 });
 
 test.for(["{tenant}", "${TENANT}", "{{ tenant }}", "$TENANT"])(
-  "%s stays as it stands, with a warning from the fleet file and from the node",
+  "%s is a mistake of the node, of which the fleet file warns",
   (text) => {
     for (const [key, line] of settings.slice(0, -1)) {
       const warning = expect.stringContaining(`: ${text} is not substituted`) as string;
@@ -52,17 +52,12 @@ test.for(["{tenant}", "${TENANT}", "{{ tenant }}", "$TENANT"])(
       expect(warningsOf(fleet)).toEqual([warning]);
       expect(warningsOf(fleet)[0]).toMatch(/^fleet\.yaml:4:\d+: /);
       expect(warningsOf(fleet)[0]).toContain(put(key, text));
-      expect(nodeConfig(fleet, "eu-1").warnings).toEqual([warning]);
+      expect(nodeConfig(fleet, "eu-1").mistakes).toMatchObject([
+        { message: expect.stringContaining(`${text} is not substituted`) as string },
+      ]);
     }
   },
 );
-
-test("a node keeps a directory that has a placeholder in its name, and warns", () => {
-  expect(nodeWith("data: /var/lib/{node}")).toMatchObject({
-    data: "/var/lib/{node}",
-    warnings: [expect.stringMatching(/^data: \{node\} is not substituted/)],
-  });
-});
 
 test.for([
   ["timeouts: { electionMs: '${ELECTION}' }", "${ELECTION}"],
@@ -86,7 +81,7 @@ zones:
   - { prefix: /, consistency: regional, home: eu }
   - { prefix: "/regions/{region}", consistency: regional, home: "{region}" }`);
   expect(warningsOf(fleet)).toEqual([]);
-  expect(nodeConfig(fleet, "eu-1").warnings).toBeUndefined();
+  expect(nodeConfig(fleet, "eu-1").mistakes).toBeUndefined();
 });
 
 test("a backend with a path after each server is answered with the right address", () => {

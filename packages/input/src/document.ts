@@ -7,7 +7,7 @@ import { dotted, placeholdersIn } from "./text/placeholders.ts";
 import { emptyValuesIn } from "./documents/empty-values.ts";
 import { numberAdvice } from "./documents/number-advice.ts";
 import { plainValue } from "./documents/plain.ts";
-import { ConfigError, type Problem } from "./documents/problem.ts";
+import { ConfigError, type Problem, type Remark } from "./documents/problem.ts";
 import { parseYaml } from "./documents/yaml-source.ts";
 import { yaml } from "./documents/yaml.ts";
 
@@ -57,14 +57,16 @@ export function readDocument<T>(
   throw new ConfigError(file, placed.sort(byPlace));
 }
 
-/** Maps problems in a generated file to the positions of the same values in its source, `text`. */
-export function problemsIn(text: string, problems: readonly Problem[]): readonly Problem[] {
+/** Builds an error that names each remark once, at the position of its value in `text`. */
+export function errorIn(file: string, text: string, remarks: readonly Remark[]): ConfigError {
   const { document, place } = parseYaml("", text);
-  return problems.map((problem) => {
-    const keys = problem.path.split(/[.[\]]+/).filter((key) => key !== "");
+  const distinct = new Map(remarks.map((it) => [`${it.path} ${it.message}`, it]));
+  const problems = [...distinct.values()].map(({ path: name, message }) => {
+    const keys = name.split(/[.[\]]+/).filter((key) => key !== "");
     const path = keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key));
-    return { ...problem, ...place(offsetOf(document, path, undefined)) };
+    return { path: name, message, ...place(offsetOf(document, path, undefined)) };
   });
+  return new ConfigError(file, problems);
 }
 
 /**

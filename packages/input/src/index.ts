@@ -1,6 +1,6 @@
 export { diagnose, isMeridianError } from "./diagnosis.ts";
 export { plainText, plainValue } from "./documents/plain.ts";
-export { ConfigError } from "./documents/problem.ts";
+export { ConfigError, type Remark } from "./documents/problem.ts";
 export { readText } from "./documents/text.ts";
 export { parseYaml } from "./documents/yaml-source.ts";
 export { yaml } from "./documents/yaml.ts";

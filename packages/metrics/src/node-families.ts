@@ -26,7 +26,7 @@ export interface ProcessFacts {
   readonly certificateEndSeconds?: number | undefined;
   /** The same for each store with a certificate of its own. */
   readonly storeCertificateEnds?: readonly (readonly [string, number])[] | undefined;
-  /** Whether the node accepts remote plaintext connections without an explicit opt-in. */
+  /** Whether the node accepts remote plaintext connections although it has TLS. */
   readonly isOpen: boolean;
   /** Whether the node's cluster is a group that is configured with several sites. */
   readonly hasSecondSite?: boolean | undefined;
@@ -405,7 +405,7 @@ function processFamilies(status: NodeStatus, facts: ProcessFacts): readonly Fami
     },
     gauge(
       "meridian_unprotected",
-      "1 if other machines can reach this node without TLS, and `tls: off` is not set.",
+      "1 if other machines can reach this node without TLS, because of `plain: accept`.",
       Number(facts.isOpen),
     ),
     {

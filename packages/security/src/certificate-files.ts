@@ -18,6 +18,8 @@ export interface MappedTlsFiles extends TlsFiles {
    * used.
    */
   readonly identities?: readonly IdentityRule[] | undefined;
+  /** Whether a certificate without an identity is unusable, also without `identities`. */
+  readonly needsIdentity?: boolean | undefined;
 }
 
 /** Certificates that are reloaded when their files change. */
@@ -31,9 +33,10 @@ const pollMs = 2_000;
 /**
  * Reads and validates TLS files.
  * @throws {Error} naming the file, if it is missing, is not PEM, does not match the key, or
- * matches none of the `identities`.
+ * lacks the identity that it needs.
  */
-export function readCertificates({ authority, certificate, key, identities }: MappedTlsFiles): Tls {
+export function readCertificates(files: MappedTlsFiles): Tls {
+  const { authority, certificate, key, identities, needsIdentity = false } = files;
   const tls = { authority: read(authority), certificate: read(certificate), key: read(key) };
   parse(authority, "a certificate", () => new X509Certificate(tls.authority));
   const own = parse(certificate, "a certificate", () => new X509Certificate(tls.certificate));
@@ -42,6 +45,8 @@ export function readCertificates({ authority, certificate, key, identities }: Ma
     const names = own.subjectAltName ?? own.subject;
     throw new Error(`no rule in \`tls.identities\` matches ${certificate} (${names})`);
   }
+  const fault = needsIdentity && identities === undefined && identityFault(tls.certificate);
+  if (fault) throw new Error(`${certificate} ${fault}`);
   if (tls.key.includes("ENCRYPTED")) {
     throw new Error(
       `${key} is protected by a passphrase, which is not supported: store it without one`,
@@ -57,9 +62,21 @@ export function readCertificates({ authority, certificate, key, identities }: Ma
   );
 }
 
-/** Returns warnings about expiry, a missing identity or loose key file permissions. */
+/**
+ * Says why a node without `tls.identities` cannot enforce roles with this certificate, as the rest
+ * of a sentence about it. Undefined if the node can.
+ */
+export function identityFault(certificate: Buffer): string | undefined {
+  if (identityOfPem(certificate, {}) !== undefined) return undefined;
+  return (
+    "has no identity (meridian://…), so every certificate of its CA would have full access: " +
+    "give them roles with `tls.identities`, or choose that with `tls.allowAll: true`"
+  );
+}
+
+/** Returns warnings about expiry or loose key file permissions. */
 export function concernsOf(
-  files: MappedTlsFiles,
+  files: TlsFiles,
   tls: Tls,
   now: Date,
   holder: "node" | "store" = "node",
@@ -70,12 +87,6 @@ export function concernsOf(
   if (hasExpired(tls, now)) {
     const remedy = holder === "node" ? "replace it with `meridian certs renew`" : "replace it";
     concerns.push(`${certificate} expired on ${own.validTo}; ${remedy}`);
-  }
-  if (holder === "node" && identityOfPem(tls.certificate, files) === undefined) {
-    const consequence = "so every caller with a certificate from its CA has full access";
-    concerns.push(
-      `${certificate} contains no identity (meridian://…), ${consequence}; set \`tls.identities\``,
-    );
   }
   // Windows has no POSIX permission bits.
   if (process.platform !== "win32" && (statSync(key).mode & othersMask) !== 0) {

@@ -7,6 +7,7 @@ export {
 } from "./authority.ts";
 export {
   concernsOf,
+  identityFault,
   type MappedTlsFiles,
   readCertificates,
   type TlsFiles,
@@ -16,4 +17,4 @@ export {
 export { createSecretToken, type SecretToken } from "./tokens/secret-tokens.ts";
 export { readSecretTokens, TokenBook, type TokenSettings } from "./tokens/token-book.ts";
 export { readTextFile } from "./text-file.ts";
-export { serialAt } from "./presented-serial.ts";
+export { certificateAt, serialAt } from "./presented-certificate.ts";

@@ -132,5 +132,5 @@ test("an operator hears of files that can be used and should not be", async () =
   expect(concerns(expired)).toEqual([expect.stringMatching(/n1\.pem expired on .* certs renew/)]);
   const nameless = store(await issue(authority, "No Name"));
   expect(new X509Certificate(readCertificates(nameless).certificate).subject).toContain("No Name");
-  expect(concerns(nameless)).toEqual([expect.stringContaining("contains no identity")]);
+  expect(() => readCertificates({ ...nameless, needsIdentity: true })).toThrow("tls.identities");
 });

@@ -8,7 +8,9 @@ export {
 } from "./config/node-config.ts";
 export { failbackSchema } from "./config/group-rules.ts";
 export { filePath, pathSchema } from "./config/path-schema.ts";
-export { literalPlaceholders } from "./config/placeholders.ts";
+export { missingChoices } from "./config/safety/choices.ts";
+export { literalPlaceholders } from "./config/safety/placeholders.ts";
+export { startFaults } from "./config/safety/start-faults.ts";
 export { mayBeEmpty, nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";
 export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";

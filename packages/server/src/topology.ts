@@ -1,4 +1,5 @@
 export { defaultZones, zonesOwnedBy } from "./config/default-zones.ts";
+export { regionalRoot } from "./config/door-roots.ts";
 export { clusterOf, type Role, type TierName, tierOf } from "./config/role.ts";
 export { baseName } from "@meridian/wire/member-name";
 export {

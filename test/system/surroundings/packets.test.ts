@@ -102,7 +102,14 @@ function startServer(wan: Wan<Site>, scratch: Scratch): void {
   const place = { node: "east-1", region: "east", role: "regional-voter" };
   const cluster = [{ ...place, address }];
   const data = join(scratch.path, place.node);
-  const config = { ...place, listen: address, data, cluster, regions: { east: cluster } };
+  const config = {
+    ...place,
+    listen: address,
+    tls: "off",
+    data,
+    cluster,
+    regions: { east: cluster },
+  };
   const launcher = wan.launcher("east");
   new Server(scratch, { name: place.node, address }, JSON.stringify(config), { launcher }).start();
 }

@@ -61,7 +61,7 @@ Examples:
       webAddress,
     )
     .action(async (file: string | undefined, options: RenderChoice) => {
-      process.exitCode = (await load()).render(file ?? "fleet.yaml", options);
+      process.exitCode = await (await load()).render(file ?? "fleet.yaml", options);
     });
   outputOption(
     platformOptions(

@@ -90,6 +90,7 @@ function addServer(program: Command): void {
       "--advertise <host:port>",
       "standalone: address advertised to clients (default: --listen)",
     )
+    .option("--plain-text", "standalone: serve other machines without TLS, and so without a login")
     .option("--node <name>", "with --fleet: node to run; standalone: its name (default: local-1)")
     .option(
       "--region <region>",
@@ -119,7 +120,7 @@ function addServer(program: Command): void {
       `
 Examples:
   $ meridian server
-  $ meridian server --data /var/lib/meridian --listen 0.0.0.0:7400 --advertise db.example.org:7400
+  $ meridian server --listen 0.0.0.0:7400 --advertise db.example.org:7400 --plain-text
   $ meridian server --config /etc/meridian/us-west-1.yaml
   $ meridian server --config node-1.yaml --config node-2.yaml
   $ meridian server --fleet /etc/meridian/fleet.yaml --node eu-west-1
@@ -142,14 +143,21 @@ async function serve({ config, fleet, restore, ...others }: ServerOptions): Prom
     if (single.node === undefined && single.region === undefined) {
       throw usageError("--fleet requires --node NAME or --region REGION");
     }
+    const { node: _node, region: _region, ...unused } = { ...single, ...(config && { config }) };
+    refuseBeside("--fleet", unused);
     const { runFleet } = await import("../server/server.ts");
     process.exit(await runFleet(fleet, single, source));
   }
-  const [given] = Object.keys(single);
-  if (config !== undefined && given !== undefined) {
-    throw usageError(`--${given} cannot be combined with --config; set it in the file`);
-  }
+  if (config !== undefined) refuseBeside("--config", single);
   const { runServer, runSingleNode } = await import("../server/server.ts");
   const running = config === undefined ? runSingleNode(single, source) : runServer(config, source);
   process.exit(await running);
+}
+
+/** Refuses the options of a standalone node, which a file would silently override. */
+function refuseBeside(flag: string, options: object): void {
+  const [key] = Object.keys(options);
+  if (key === undefined) return;
+  const given = key === "plainText" ? "plain-text" : key;
+  throw usageError(`--${given} cannot be combined with ${flag}; set it in the file`);
 }

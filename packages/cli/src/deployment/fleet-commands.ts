@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 
 import {
+  checkFleet,
   pendingStep,
   rendered,
   renderedMark,
@@ -11,7 +12,7 @@ import {
   statusAs,
   weaknesses,
 } from "@meridian/fleet/deployment";
-import { type Fleet, impossibleStores, readFleet, warningsOf } from "@meridian/fleet/file";
+import { type Fleet, readFleet, readFleetText, warningsOf } from "@meridian/fleet/file";
 import { ConfigError, counted, makeDirectory } from "@meridian/input";
 import { version } from "@meridian/server/version";
 
@@ -22,13 +23,10 @@ import { note, print, printJson } from "../output/print.ts";
 
 /**
  * `meridian fleet check`: lists failures the fleet cannot survive. Exits with code 2 if the file is
- * invalid, or has a store that cannot be created.
+ * invalid, lacks a choice, or has a store that cannot be created.
  */
 export async function check(file: string, output: Output): Promise<ExitCode> {
-  const fleet = readFleet(file);
-  for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
-  const refusal = impossibleStores(fleet);
-  if (refusal !== undefined) throw refusal;
+  const fleet = await checked(file);
   const found = weaknesses(fleet);
   const { nodes, document } = fleet;
   if (output === "json") {
@@ -43,6 +41,12 @@ export async function check(file: string, output: Output): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
+async function checked(file: string): Promise<Fleet> {
+  const fleet = await checkFleet(file, readFleetText(file));
+  for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
+  return fleet;
+}
+
 /** Options for `fleet render`. */
 export interface RenderChoice {
   readonly to: string;
@@ -55,15 +59,12 @@ export interface RenderChoice {
 }
 
 /** `meridian fleet render`: writes the deployment files to a directory. */
-export function render(file: string, choice: RenderChoice): ExitCode {
+export async function render(file: string, choice: RenderChoice): Promise<ExitCode> {
   const { to, format, manual, image = `meridian:${version()}` } = choice;
   if (!/^[a-z0-9][\w.:/@-]*$/i.test(image)) {
     throw usageError(`--image: expected a name such as meridian:${version()}, found "${image}"`);
   }
-  const fleet = readFleet(file);
-  for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
-  const refusal = impossibleStores(fleet);
-  if (refusal !== undefined) note(`warning: ${refusal.message}`);
+  const fleet = await checked(file);
   if ((format ?? renderings).includes("monitoring")) checkScrapes(fleet, format !== undefined);
   const files = (format ?? renderings).flatMap((kind) => {
     try {

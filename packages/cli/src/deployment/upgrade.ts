@@ -1,15 +1,18 @@
 import {
   canHandOver,
+  checkFleet,
   checkRollable,
   leadersOf,
   runUpgrade,
   upgradeOrder,
   upgradeProgress,
 } from "@meridian/fleet/deployment";
-import { type FleetNode, readFleet } from "@meridian/fleet/file";
+import { type FleetNode, readFleetText } from "@meridian/fleet/file";
 import { counted } from "@meridian/input";
+import { certificateAt } from "@meridian/security";
 
 import type { Output } from "../command/options.ts";
+import { commandCertificates } from "../connection/certificates.ts";
 import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -31,7 +34,7 @@ export interface UpgradeChoice extends PlatformChoice {
 
 /** `meridian fleet upgrade`: replaces all nodes one at a time, resuming any unfinished upgrade. */
 export async function upgrade(file: string, choice: UpgradeChoice): Promise<ExitCode> {
-  const { nodes } = readFleet(file);
+  const { nodes } = await checkFleet(file, readFleetText(file), (it) => presentedBy(it, choice));
   const progress = upgradeProgress(file, nodes);
   const { begun, done, left } = progress;
   const platform = platformOf(nodes, choice);
@@ -71,6 +74,15 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
     note("after verifying the upgrade, run `meridian fleet finalize`");
   }
   return exitCodes.ok;
+}
+
+async function presentedBy(
+  { address, addressFrom = {} }: FleetNode,
+  { region = "" }: UpgradeChoice,
+): Promise<Buffer | undefined> {
+  const tls = commandCertificates();
+  // The node may not have TLS yet. If it is down, the upgrade itself says so.
+  return tls && (await certificateAt(addressFrom[region] ?? address, tls).catch(() => undefined));
 }
 
 /**

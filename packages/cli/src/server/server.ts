@@ -1,7 +1,7 @@
 import { existsSync, rmdirSync } from "node:fs";
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { nodeConfig, readFleet } from "@meridian/fleet/file";
+import { readFleet, startingConfig } from "@meridian/fleet/file";
 import { defaultAddress, makeDirectory } from "@meridian/input";
 import { type RunningNode, startConfigured, startRestored } from "@meridian/server";
 import {
@@ -42,17 +42,14 @@ export function runFleet(
   restore?: RestoreOptions,
 ): Promise<number> {
   const fleet = readFleet(file);
-  const configOf = (name: string): NodeConfig => {
-    return { ...nodeConfig(fleet, name), platformName: fleet.document.platform };
-  };
-  if (node !== undefined) return runNodes([configOf(node)], { restore });
+  if (node !== undefined) return runNodes([startingConfig(fleet, node)], { restore });
   const nodes = fleet.nodes.filter((each) => each.region === region);
   if (nodes.length === 0) {
     const regions = [...new Set(fleet.nodes.map((each) => each.region))].join(", ");
     throw usageError(`${file} has no nodes in region ${region}; its regions are ${regions}`);
   }
   return runNodes(
-    nodes.map(({ name }) => configOf(name)),
+    nodes.map(({ name }) => startingConfig(fleet, name)),
     { restore },
   );
 }

@@ -6,13 +6,15 @@ import {
   parseYaml,
   plainValue,
   readText,
+  type Remark,
 } from "@meridian/input";
-import { problemsIn, readDocument } from "@meridian/input/document";
+import { errorIn, readDocument } from "@meridian/input/document";
 import {
   defaultZones,
   mayBeEmpty,
   type NodeConfig,
   parseNodeConfig,
+  startFaults,
   storeFaults,
 } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
@@ -23,12 +25,7 @@ import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fle
 import { filesOf } from "./footprint.ts";
 import { type Fleet, type FleetNode, type Seat, seatsOf } from "./layout.ts";
 import { nodeDocument } from "./node-document.ts";
-import {
-  misspeltPlaceholders,
-  type Remark,
-  substituted,
-  unknownPlaceholders,
-} from "./placeholders.ts";
+import { misspeltPlaceholders, substituted, unknownPlaceholders } from "./placeholders.ts";
 import { filled, isMap, originOf, settingsOf } from "./settings.ts";
 
 export type { Fleet, FleetNode } from "./layout.ts";
@@ -41,11 +38,28 @@ const setLengthMax = 52;
  * @throws {ConfigError} listing every problem with its line.
  */
 export function readFleet(file: string): Fleet {
-  return parseFleet(file, readText(file, "; create one with `meridian fleet init`"));
+  return parseFleet(file, readFleetText(file));
+}
+
+/**
+ * Reads the text of a fleet file.
+ * @throws {ConfigError} if it cannot be read.
+ */
+export function readFleetText(file: string): string {
+  return readText(file, "; create one with `meridian fleet init`");
 }
 
 /** Like `readFleet`, but from text. */
 export function parseFleet(file: string, text: string): Fleet {
+  const fleet = parseNodes(file, text);
+  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
+  const faults = [...backupFaults(fleet, configs)];
+  if (faults.length > 0) throw errorAt(fleet, faults);
+  return fleet;
+}
+
+/** Like `parseFleet`, but without the rules of `backup`. */
+export function parseNodes(file: string, text: string): Fleet {
   const misspelt = misspeltPlaceholders(plainValue(text) ?? parseYaml(file, text).value);
   if (misspelt.length > 0) throw errorAt({ file, text }, misspelt);
   const document = readDocument(file, text, fleetSchema, { substituted, mayBeEmpty });
@@ -55,10 +69,8 @@ export function parseFleet(file: string, text: string): Fleet {
   checkNames(fleet);
   checkMirrors(fleet);
   const readsByCluster = new Map<string, string>();
-  const configs: NodeConfig[] = [];
   for (const node of nodes) {
     const config = nodeConfig(fleet, node.name);
-    configs.push(config);
     const odd = filesOf(config).find(({ path }) => !hasKnownNames(path));
     if (odd !== undefined) {
       throw refusal(fleet, node, odd.key, `expected ${namesForm}, found "${odd.path}"`);
@@ -74,8 +86,6 @@ export function parseFleet(file: string, text: string): Fleet {
     }
     readsByCluster.set(cluster, reads);
   }
-  const faults = [...backupFaults(fleet, configs)];
-  if (faults.length > 0) throw errorAt(fleet, faults);
   return fleet;
 }
 
@@ -133,18 +143,40 @@ export function warningsOf(fleet: Fleet): readonly string[] {
  * @throws {InputError} if the fleet has no such node.
  */
 export function nodeConfig(fleet: Fleet, name: string, file: string = fleet.file): NodeConfig {
-  const names = fleet.nodes.map((each) => each.name);
-  const node = fleet.nodes[names.indexOf(name)];
-  if (node === undefined) throw new InputError(`${fleet.file}: ${noSuch("node", name, names)}`);
+  const node = nodeNamed(fleet, name);
   try {
     return parseNodeConfig(file, JSON.stringify(nodeDocument(fleet, node)));
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    const problems = error.problems.map(({ path, message }) => {
-      return { path: sourceOf(fleet, node, path), message };
-    });
-    throw errorAt(fleet, problems);
+    throw errorAt(fleet, remarksAt(fleet, node, error.problems));
   }
+}
+
+/**
+ * Like `nodeConfig`, for a node that is to start on this machine.
+ * @throws {ConfigError} at the line of each of its `startFaults`.
+ */
+export function startingConfig(fleet: Fleet, name: string): NodeConfig {
+  const config = nodeConfig(fleet, name);
+  const faults = remarksAt(fleet, nodeNamed(fleet, name), startFaults(config, "{region}"));
+  if (faults.length > 0) throw errorAt(fleet, faults);
+  return { ...config, platformName: fleet.document.platform };
+}
+
+function nodeNamed({ file, nodes }: Fleet, name: string): FleetNode {
+  const names = nodes.map((each) => each.name);
+  const node = nodes[names.indexOf(name)];
+  if (node === undefined) throw new InputError(`${file}: ${noSuch("node", name, names)}`);
+  return node;
+}
+
+/** Moves remarks about a node's configuration to the keys of the fleet file that define it. */
+export function remarksAt(
+  fleet: Fleet,
+  node: FleetNode,
+  remarks: readonly Remark[],
+): readonly Remark[] {
+  return remarks.map(({ path, message }) => ({ path: sourceOf(fleet, node, path), message }));
 }
 
 /** Returns the hosts at which callers reach a node. Its certificate must list them. */
@@ -176,12 +208,12 @@ function sourceOf({ document }: Fleet, node: FleetNode, path: string): string {
   return originOf(document, node, isMap(backend) ? path.replace(/^backend\[0\]/, "backend") : path);
 }
 
-function errorAt(
+/** Builds an error that names each remark once, at its line in the fleet file. */
+export function errorAt(
   { file, text }: Pick<Fleet, "file" | "text">,
-  problems: readonly Remark[],
+  remarks: readonly Remark[],
 ): ConfigError {
-  const unplaced = problems.map((problem) => ({ ...problem, line: 1, column: 1 }));
-  return new ConfigError(file, problemsIn(text, unplaced));
+  return errorIn(file, text, remarks);
 }
 
 /** Refuses a group whose nodes would be named like others, as those of a group `edge` would. */

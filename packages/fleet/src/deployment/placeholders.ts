@@ -1,14 +1,10 @@
-import { dotted, type Placeholder } from "@meridian/input";
+import { dotted, type Placeholder, type Remark } from "@meridian/input";
 import { literalPlaceholders } from "@meridian/server/config";
 
 /** The placeholders that a fleet file substitutes in its settings. */
 export const substituted: readonly string[] = ["{node}", "{set}", "{region}"];
 
-/** A message about the value at a dotted path of the fleet file. */
-export interface Remark {
-  readonly path: string;
-  readonly message: string;
-}
+export type { Remark };
 
 /** Finds the fleet's own placeholders in another spelling, such as `${region}`: errors. */
 export function misspeltPlaceholders(document: unknown): readonly Remark[] {
@@ -20,13 +16,13 @@ export function misspeltPlaceholders(document: unknown): readonly Remark[] {
     });
 }
 
-/** Finds all other placeholders. These are warnings, because a name may contain braces. */
+/** Finds all other placeholders. The file cannot tell whether nodes have data under such a name. */
 export function unknownPlaceholders(document: unknown): readonly Remark[] {
   return strays(document).map(({ path, text }) => ({
     path: dotted(path),
     message:
-      `${text} is not substituted and is used as it stands; ` +
-      `if that is not intended, write the value itself or use ${knownAt(path).join(", ")}`,
+      `${text} is not substituted, and only a node that has data starts with it: ` +
+      `write the value itself or use ${knownAt(path).join(", ")}`,
   }));
 }
 

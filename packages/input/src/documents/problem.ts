@@ -10,6 +10,9 @@ export interface Problem {
   readonly message: string;
 }
 
+/** A message about the value at a dotted path of a file, before its position is known. */
+export type Remark = Pick<Problem, "path" | "message">;
+
 /** An invalid or unreadable configuration file. Reports all of its problems at once. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";

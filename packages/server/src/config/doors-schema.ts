@@ -7,7 +7,9 @@ import { address, milliseconds, reachable, scalar } from "./value-schema.ts";
 
 const door = z.strictObject({
   listen: address.describe("Address to listen on. Port 0 picks a free port."),
-  root: pathPrefix.optional().describe("Subtree that clients of this door see as the root."),
+  root: pathPrefix
+    .optional()
+    .describe("Subtree that clients of this door see as the root. Required with several regions."),
 });
 
 const zookeeperDoor = door

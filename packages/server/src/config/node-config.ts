@@ -1,9 +1,10 @@
 import { dirname, resolve } from "node:path";
 
-import { ConfigError, readText } from "@meridian/input";
-import { readDocument } from "@meridian/input/document";
+import { ConfigError, readText, type Remark } from "@meridian/input";
+import { errorIn, readDocument } from "@meridian/input/document";
 
-import { placeholderWarnings } from "./placeholders.ts";
+import { placeholderMistakes } from "./safety/placeholders.ts";
+import { startFaults } from "./safety/start-faults.ts";
 import { mayBeEmpty, memberLists, nodeConfigSchema, type NodeDocument } from "./schema.ts";
 import type { BackendConfig, DoorsConfig, NodeTls, ZoneConfig } from "./settings.ts";
 import { tokensBelow } from "./token-schema.ts";
@@ -21,36 +22,44 @@ export interface NodeConfig extends NodeDocument {
   readonly zones: readonly ZoneConfig[] | undefined;
   /** The name of the platform, if the node runs from a fleet file. */
   readonly platformName?: string | undefined;
-  /** Likely mistakes in the file, which the node logs when it starts. Absent if there are none. */
-  readonly warnings?: readonly string[] | undefined;
+  /**
+   * Values that cannot be meant. A new node refuses them. A node with data only logs them, because
+   * its data may lie under such a name. Absent if there are none.
+   */
+  readonly mistakes?: readonly Remark[] | undefined;
 }
 
 /**
- * Reads the configuration of one node from a YAML file.
- * @throws {ConfigError} when the file cannot be read or is not a valid configuration.
+ * Reads the configuration of a node that is to start on this machine from a YAML file.
+ * @throws {ConfigError} when the file cannot be read, is invalid, or has `startFaults`.
  */
 export function readNodeConfig(file: string): NodeConfig {
   const text = readText(file);
   // Every fleet file has this key, and no node configuration does.
-  if (!/^(?:platform|\s*"platform")\s*:/m.test(text)) return parseNodeConfig(file, text);
-  const command = `\`meridian server --fleet ${file} --node NAME\``;
-  const message = `this is a fleet file; run one of its nodes with ${command}`;
-  throw new ConfigError(file, [{ line: 1, column: 1, path: "", message }]);
+  if (/^(?:platform|\s*"platform")\s*:/m.test(text)) {
+    const command = `\`meridian server --fleet ${file} --node NAME\``;
+    const message = `this is a fleet file; run one of its nodes with ${command}`;
+    throw new ConfigError(file, [{ line: 1, column: 1, path: "", message }]);
+  }
+  const config = parseNodeConfig(file, text);
+  const faults = startFaults(config);
+  if (faults.length > 0) throw errorIn(file, text, faults);
+  return config;
 }
 
 /**
- * Like `readNodeConfig`, but parses the given text. Relative paths resolve against the file's
- * directory.
+ * Parses a node's configuration. Relative paths resolve against the file's directory.
+ * @throws {ConfigError} if the text is not a valid configuration.
  */
 export function parseNodeConfig(file: string, text: string): NodeConfig {
   const raw = readDocument(file, text, nodeConfigSchema, {
     mayBeEmpty: [...mayBeEmpty, memberLists],
   });
   const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
-  const warnings = placeholderWarnings(raw);
+  const mistakes = placeholderMistakes(raw);
   return {
     ...raw,
-    ...(warnings.length > 0 && { warnings }),
+    ...(mistakes.length > 0 && { mistakes }),
     group: raw.group,
     advertise: raw.advertise ?? own?.address ?? raw.listen,
     data: raw.data === undefined ? undefined : resolve(dirname(file), raw.data),

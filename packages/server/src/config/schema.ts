@@ -73,7 +73,7 @@ export interface NodeDocument {
   /** External systems that store parts of the region's tree, in order of preference. */
   readonly backend?: readonly BackendConfig[] | undefined;
   readonly backendPolicy?: BackendPolicy | undefined;
-  /** The node's certificates. "off" confirms that plaintext is intended. */
+  /** The node's certificates. "off" chooses plaintext, which only loopback has by default. */
   readonly tls?: NodeTls | "off" | undefined;
   /** Key file for encryption at rest. If undefined, data is stored unencrypted. */
   readonly encryption?: { readonly keys: string } | undefined;
@@ -228,8 +228,8 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
     tls: tlsSchema
       .optional()
       .describe(
-        "Mutual TLS. Without this key the node uses plain text, and warns if other machines can " +
-          "reach it; `off` confirms that plain text is intended.",
+        "Mutual TLS, or `off` for plain text. Required unless the node, its doors and its " +
+          "metrics listen only on loopback.",
       ),
     encryption: encryption
       .optional()
@@ -265,7 +265,7 @@ function brokenRules(config: NodeDocument): readonly BrokenRule[] {
     ...rulesOfSeeds(config),
     ...rulesOfGroups(config),
     ...rulesOfZones(config),
-    ...rulesOfMetrics(config),
+    ...rulesOfTls(config),
   ];
 }
 
@@ -345,12 +345,15 @@ function* rulesOfTier({ backend: other, role, limits }: NodeDocument): Iterable<
   yield { path: ["backend"], message: `applies only to regional nodes, not to role ${role}` };
 }
 
-function* rulesOfMetrics({ metrics: port, tls: own }: NodeDocument): Iterable<BrokenRule> {
-  if (port?.certificates === undefined || typeof own === "object") return;
-  yield {
-    path: ["metrics", "certificates"],
-    message: "requires `tls`, which this node does not have",
-  };
+function* rulesOfTls({ metrics: port, tls }: NodeDocument): Iterable<BrokenRule> {
+  if (typeof tls !== "object" && port?.certificates === "required") {
+    const message = "requires `tls`, which this node does not have";
+    yield { path: ["metrics", "certificates"], message };
+  }
+  if (typeof tls === "object" && tls.allowAll && tls.identities) {
+    const message = "contradicts `identities`, which refuses other certificates: remove one";
+    yield { path: ["tls", "allowAll"], message };
+  }
 }
 
 function* rulesOfCluster(config: NodeDocument): Iterable<BrokenRule> {

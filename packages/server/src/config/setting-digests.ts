@@ -6,7 +6,7 @@ import type { NodeConfig } from "./node-config.ts";
 /** The keys that the platform's topology and tables answer for, and those that are no settings. */
 const omitted = new Set([
   ..."node region role group memberOf advertise cluster global groups regions edges".split(" "),
-  ..."zones stores platformName warnings".split(" "),
+  ..."zones stores platformName mistakes".split(" "),
 ]);
 
 /** A digest of each of a node's own settings, by key. It shows a change, and not the value. */

@@ -53,6 +53,8 @@ export interface MetricsConfig {
 export interface NodeTls extends MappedTlsFiles {
   /** Also accepts plaintext connections, for use while a platform migrates to TLS. */
   readonly plain?: "accept" | undefined;
+  /** Admits certificates without an identity. If the node's own has none, all have every role. */
+  readonly allowAll?: true | undefined;
   /** Accepts revoked certificates, to recover from a revocation that caused a loss of quorum. */
   readonly revocations?: "ignore" | undefined;
 }
@@ -116,7 +118,7 @@ export interface Limits {
 export interface DoorConfig {
   /** The host:port to listen on; port 0 selects any free port. */
   readonly listen: string;
-  /** Path that the door's clients see as the root. Defaults to `/regions/REGION`. */
+  /** Path that the door's clients see as the root. With one region, see `regionalRoot`. */
   readonly root?: string | undefined;
 }
 
@@ -130,7 +132,7 @@ interface ZookeeperDoorConfig extends DoorConfig {
   readonly superDigest?: string | undefined;
 }
 
-/** The listener for etcd clients. Their keys are under `/regions/REGION/etcd` by default. */
+/** The listener for etcd clients. */
 interface EtcdDoorConfig extends DoorConfig {
   /** The host:port advertised to etcd clients for endpoint discovery. Defaults to `listen`. */
   readonly advertise?: string | undefined;

@@ -9,6 +9,7 @@ import {
 } from "@meridian/tree";
 
 import { defaultZones, hasGlobalTier, zonesOwnedBy } from "./default-zones.ts";
+import { doorSystems, regionalRoot } from "./door-roots.ts";
 import type { NodeConfig } from "./node-config.ts";
 import { allowsPort } from "./port-range.ts";
 import { clusterOf } from "./role.ts";
@@ -82,8 +83,8 @@ function faultOfRoot(
       .map(({ prefix }) => prefix.replace("{region}", region))
       .find((prefix) => prefix !== root && isWithin(prefix, root));
     if (inner !== undefined) return `${root} contains the zone ${inner}: choose another root`;
-    for (const system of (["etcd", "zookeeper"] as const).filter((it) => doors[it])) {
-      const other = doors[system]?.root ?? `/regions/${region}${system === "etcd" ? "/etcd" : ""}`;
+    for (const system of doorSystems.filter((it) => doors[it])) {
+      const other = doors[system]?.root ?? regionalRoot(system, region);
       if (other === root && system === protocol) continue;
       if (isWithin(root, other) || isWithin(other, root))
         return `${root} overlaps ${other}, the root of the ${system} door of ${node}`;

@@ -42,6 +42,13 @@ export const tlsSchema: z.ZodType<NodeTls | "off"> = z.union(
           "Rules that map certificates of another CA to identities. The first match applies, and " +
             "a certificate without a match is refused.",
         ),
+      allowAll: z
+        .literal(true)
+        .optional()
+        .describe(
+          "Admits certificates of the CA that have no identity. If the node's own has none, " +
+            "every certificate has full access.",
+        ),
       revocations: z
         .literal("ignore")
         .optional()

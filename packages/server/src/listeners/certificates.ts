@@ -2,10 +2,10 @@ import { InputError } from "@meridian/input";
 import type { WatchedCertificates } from "@meridian/security";
 import { systemClock } from "@meridian/serving";
 import { type DenyList, identityOfPem, identityUri } from "@meridian/transport";
-import { isLoopback } from "@meridian/transport/address";
 import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { exposedListeners } from "../config/safety/exposure.ts";
 import { callerLog } from "../observability/caller-log.ts";
 import type { Log } from "../observability/log.ts";
 import { RevokedCertificates } from "./revoked-certificates.ts";
@@ -13,7 +13,7 @@ import { RevokedCertificates } from "./revoked-certificates.ts";
 /**
  * Loads and watches a node's certificates, or returns undefined if it serves plaintext. Logs a
  * warning if the node is open to other machines (see `isOpen`).
- * @throws {InputError} if a file is unusable.
+ * @throws {InputError} if a file is unusable, or if the node would have no roles to enforce.
  */
 export async function certificatesOf(
   config: NodeConfig,
@@ -21,12 +21,12 @@ export async function certificatesOf(
   denyList?: DenyList,
 ): Promise<WatchedCertificates | undefined> {
   const { tls, listen } = config;
-  if (isOpen(config)) log.warn({ listen }, tls === undefined ? openNotice : halfOpenNotice);
+  if (isOpen(config)) log.warn({ listen }, halfOpenNotice);
   if (tls === undefined || tls === "off") return undefined;
   const { concernsOf, watchCertificates } = await import("@meridian/security");
   try {
     const watched = watchCertificates(
-      tls,
+      { ...tls, needsIdentity: tls.allowAll !== true },
       (error) => {
         const message = "failed to reload the certificates; keeping the previous ones";
         log.error({ error: error.message }, message);
@@ -83,14 +83,11 @@ function plainCallers(log: Log): (from: string) => void {
   return (from) => told({ from });
 }
 
-const openNotice =
-  "this port is unauthenticated and unencrypted: set `tls`, or `tls: off` to confirm plain text";
-
 const halfOpenNotice =
   "this port accepts unauthenticated plain text until `plain: accept` is removed from `tls`";
 
-/** Whether remote callers need no certificate, even though `tls: off` was not set explicitly. */
-export function isOpen({ tls, listen }: Pick<NodeConfig, "tls" | "listen">): boolean {
-  const takesPlain = typeof tls === "object" ? tls.plain === "accept" : tls === undefined;
-  return takesPlain && !isLoopback(listen);
+/** Whether remote callers need no certificate, although the node has TLS. */
+export function isOpen(config: NodeConfig): boolean {
+  const { tls } = config;
+  return typeof tls === "object" && tls.plain === "accept" && exposedListeners(config).length > 0;
 }

@@ -4,6 +4,7 @@ import { parseAddress } from "@meridian/input";
 import type { Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 
+import { regionalRoot } from "../config/door-roots.ts";
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
 import { portRange } from "../config/port-range.ts";
 import { type DoorNode, type OpenDoor, openDoor } from "./door-opener.ts";
@@ -31,12 +32,12 @@ export class Doors {
     const { doors, region } = this.#config;
     if (doors.zookeeper !== undefined) {
       const accounts = { ...(await this.#accounts(node)), isConfigured: true };
-      const place = placeOf(doors.zookeeper, region);
+      const place = placeOf(doors.zookeeper, regionalRoot("zookeeper", region));
       this.#configured.push(await openDoor(node, { system: "zookeeper", ...place, accounts }));
     }
     if (doors.etcd !== undefined) {
       const { advertise, progressMs } = doors.etcd;
-      const place = { ...placeOf(doors.etcd, region, "/etcd"), advertise, progressMs };
+      const place = { ...placeOf(doors.etcd, regionalRoot("etcd", region)), advertise, progressMs };
       this.#configured.push(await openDoor(node, { system: "etcd", ...place }));
     }
     if (doors.ports !== undefined)
@@ -130,7 +131,7 @@ export function withDoors(
   return { ...services, admin: { ...admin, status, doors: report } };
 }
 
-function placeOf({ listen, root = "" }: DoorConfig, region: string, below = "") {
+function placeOf({ listen, root }: DoorConfig, defaultRoot: string) {
   const { host = "127.0.0.1", port = 0 } = parseAddress(listen) ?? {};
-  return { host, port, root: root === "" ? `/regions/${region}${below}` : root };
+  return { host, port, root: root ?? defaultRoot };
 }

@@ -30,7 +30,8 @@ async function startLogged(
 ): Promise<RunningNode> {
   const { role, dataLoss } = config;
   const start = dataLoss === "rejoin" ? startReturning : startNode;
-  for (const error of config.warnings ?? []) log.warn({ error }, "check the configuration");
+  for (const { path, message } of config.mistakes ?? [])
+    log.warn({ error: `${path}: ${message}` }, "check the configuration");
   try {
     const running = await start(config, { log, incarnation });
     log.info({ role, listen: config.listen, advertise: config.advertise }, "started");
