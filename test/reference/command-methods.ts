@@ -137,6 +137,7 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   "certs issue": key,
   "certs renew": key,
   "certs key": files,
+  "certs unseal": files,
   "certs retire-key": ["RetireKey"],
   "certs show": files,
   "certs revoke": ["RevokeCertificate"],

@@ -10,7 +10,7 @@ export type {
   Write,
 } from "./storage.ts";
 export { reasonOf, StorageError } from "./storage-error.ts";
-export { Cipher, type SealingKey } from "./sealing/cipher.ts";
+export { Cipher, isSealed, keyIdOf, type SealingKey } from "./sealing/cipher.ts";
 export { FreeSpace } from "./space/free-space.ts";
 export { PackedRecords } from "./log/packed-records.ts";
 export { levelIdentity } from "./level/identity.ts";

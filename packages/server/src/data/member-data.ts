@@ -18,7 +18,7 @@ import {
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { cipherOf } from "./data-keys.ts";
-import { writeLines } from "./divergence-file.ts";
+import { sealDivergence, writeLines } from "./divergence-file.ts";
 import { leaderOfOthers } from "../node/other-members.ts";
 import type { Log } from "../observability/log.ts";
 
@@ -61,7 +61,7 @@ export async function openData(
   const { historyBytes } = config.limits;
   const options = await storageOptions(config, identity, log);
   const others = cluster.filter((peer) => peer.role !== "regional-observer" && peer.node !== node);
-  return await openMemberData({
+  const opened = await openMemberData({
     open: () => openLevelStorage(options),
     rebuild: () => rebuildLevelStorage(options),
     witness: role === "witness",
@@ -74,6 +74,10 @@ export async function openData(
     clock: systemClock,
     log,
   });
+  await sealDivergence(options.directory, options.cipher).catch((error: unknown) => {
+    log.error({ error: String(error) }, "cannot seal divergence/: free up space, or delete it");
+  });
+  return opened;
 }
 
 /** Prepares a stopped member's data for another incarnation. See `moveToIncarnation`. */
@@ -95,7 +99,8 @@ export function moveData(
       configuration: IncarnationChange["configuration"],
     ) => await refoundLevelStorage({ ...(await of(identity)), from, configuration }),
     retire: async (identity: Identity) => await retireLevelStorage(await of(identity)),
-    keep: (name: string, lines: Iterable<string>) => writeLines(join(data, name), lines),
+    keep: async (name: string, lines: Iterable<string>) =>
+      await writeLines(join(data, name), lines, await cipherOf(config)),
   };
   return moveToIncarnation(storage, change, disk, log);
 }

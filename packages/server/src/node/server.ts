@@ -249,7 +249,7 @@ function servicesOf(
   if (member !== undefined && storage !== undefined) {
     const { rewrite } = member.replica;
     const directory = config.data ?? "";
-    services = withKeyRetirement(services, { directory, storage, rewrite, log });
+    services = withKeyRetirement(services, { config, storage, rewrite, log });
     services = withUnpurged(services, directory, () => member.tree.holding.zones.isRestricted, log);
   }
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });

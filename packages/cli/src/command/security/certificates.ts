@@ -103,6 +103,18 @@ function addDataKeyCommand(certs: Command): void {
       const { addDataKey } = await import("../../certs/data-keys.ts");
       process.exitCode = await addDataKey(file, options);
     });
+  certs
+    .command("unseal <file>")
+    .description("print a sealed file from a node's divergence/ folder")
+    .requiredOption("--keys <file>", "key file of the node")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  $ meridian certs unseal divergence/global-1.jsonl.sealed --keys eu-west.keys",
+    )
+    .action(async (file: string, options: { keys: string }) => {
+      const { unseal } = await import("../../certs/unseal.ts");
+      process.exitCode = await unseal(file, options);
+    });
   const retire = certs
     .command("retire-key <id>")
     .description("finish a key rotation: rewrite all data that an old key encrypts");
