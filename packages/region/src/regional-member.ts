@@ -325,7 +325,8 @@ export class RegionalMember {
       this.#pullers.get(origin)?.stop();
       this.#pullers.delete(origin);
       if (pulling === "no") continue;
-      const pulled = { origin, onSeen: () => this.#spreadTaken(), replaces: pulling === "copy" };
+      const resync = { replaces: pulling === "copy", lastSync: this.#attendance?.lastSync };
+      const pulled = { origin, onSeen: () => this.#spreadTaken(), ...resync };
       this.#pullers.set(origin, startPuller(this.member, this.#options, pulled));
     }
   }

@@ -1,3 +1,4 @@
+import type { LastSync } from "./zones/last-sync.ts";
 import type { Layout } from "@meridian/zones";
 import type { BackupReport } from "./backups/backup-records.ts";
 import type { Decided } from "./authority/decided.ts";
@@ -323,6 +324,8 @@ export type Operation =
       /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
       readonly uncopied?: readonly string[];
       readonly replaces?: boolean;
+      /** With `replaces`: znodes that this region has created since then are kept. */
+      readonly lastSync?: LastSync | undefined;
       /** Whether `applyAmidCopy` guards writes. Old entries lack it. */
       readonly guardsWrites?: boolean;
       /**

@@ -32,6 +32,7 @@ export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";
 export type { EntryRules } from "./earlier/entry-rules.ts";
+export type { LastSync } from "./zones/last-sync.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
 export {
   heapBytesOf as accessBytesOf,

@@ -98,7 +98,7 @@ export const writerPlants: readonly Plant[] = [
     name: "return-without-a-copy",
     what: "a region that was given up merges another one, and keeps what that one has not",
     file: "packages/tree/src/remote/mirror.ts",
-    find: "  if (seed.replaces === true) dropMissing(state, draft, seed.origin, childrenFirst);",
+    find: "  if (seed.replaces === true) dropMissing(state, draft, seed, childrenFirst);",
     replace: "",
     scenario: "writers",
     seedsMax: 200,

@@ -62,7 +62,7 @@ test("what cannot be promised is refused", async () => {
   }
 });
 
-test("a write that its region discards on returning from a long absence fails", async () => {
+test("a write that its region may discard on returning from a long absence fails", async () => {
   const retention = { awayMs: 8_000, deletionsMax: 1_000 };
   const stage = new Stage(17, { globalVoters: 1, regionalVoters: 1, retention });
   await stage.start([{ prefix: "/many", consistency: "eventual", acks: 1 }]);
@@ -70,13 +70,14 @@ test("a write that its region discards on returning from a long absence fails", 
   await stage.done(other.create("/many/gone"));
   await stage.scene.run(1_000);
   stage.cut("apac", true);
-  const write = away.create("/many/unsent", "", { deadlineMs: 90_000 }).then(String, String);
+  const write = away.set("/many/gone", "unsent", { deadlineMs: 90_000 }).then(String, String);
+  await stage.scene.run(100);
   await stage.done(other.delete("/many/gone"));
   const state = () => stage.group("eu-west").leader?.tree.absences[0]?.state;
   await stage.scene.until("apac is given up", () => state() === "away", 30_000);
   stage.cut("apac", false);
   expect(await stage.done(write)).toMatch(/UNKNOWN.*apac was given up/);
   await stage.scene.until("it is back", () => state() === "back" && stage.isLevel("/many"), 40_000);
-  expect(stage.group("apac").leader?.tree.stat("/many/unsent")).toBeUndefined();
+  expect(stage.group("apac").leader?.tree.stat("/many/gone")).toBeUndefined();
   expect((await stage.done(away.create("/many/later"))).receipt.acks).toBeGreaterThan(0);
 });

@@ -112,11 +112,6 @@ export class Stage {
     for (const group of this.#groups.values()) await group.led();
   }
 
-  /** Whether absent regions can exceed the retention period during a run. */
-  get givesUp(): boolean {
-    return this.#shape.retention !== undefined;
-  }
-
   group(cluster: string): Group {
     const group = this.#groups.get(cluster);
     if (group === undefined) throw new Error(`there is no cluster ${cluster}`);

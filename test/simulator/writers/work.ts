@@ -46,6 +46,8 @@ export class WritersWork {
   readonly #duels: { readonly path: string; readonly values: readonly string[] }[] = [];
   /** Nodes that were deleted after all other writes. */
   readonly #graves = new Set<string>();
+  /** Nodes that a partitioned region has created, and that no other client uses. */
+  readonly #fresh: string[] = [];
   readonly #receipts: string[] = [];
   /** Receipts of writes that no other client can have invalidated. */
   readonly #undisputed = new Set<string>();
@@ -67,9 +69,6 @@ export class WritersWork {
   async found(): Promise<void> {
     const { client } = this.#stage.client("us-west");
     await client.create("/late/n", "0");
-    // A region that exceeded the retention period merges only its changes to existing nodes.
-    await client.create("/many/counter/n", "0");
-    await client.create("/many/set/tags", "[]");
     for (const path of buried) await client.create(path, "old");
   }
 
@@ -81,6 +80,7 @@ export class WritersWork {
     const other = others[Math.floor(this.#chance() * others.length)] ?? cut;
     if (this.#chance() < 0.4) this.#begin(this.#duel(cut, other));
     if (this.#chance() < 0.4) this.#begin(this.#bury(cut, other));
+    if (this.#chance() < 0.4) this.#begin(this.#createAlone(cut));
   }
 
   /** Checks the final values. @throws {BrokenPromise} if one is inconsistent with the responses. */
@@ -97,6 +97,10 @@ export class WritersWork {
       for (const path of this.#graves) {
         const { exists } = await read(client.exists(path, options));
         must(!exists, () => `${path} is there again in ${region}`);
+      }
+      for (const path of this.#fresh) {
+        const { exists } = await read(client.exists(path, options));
+        must(exists, () => `${path} was created without a conflict, and is not in ${region}`);
       }
       await this.#checkDuels(region, client);
     }
@@ -128,9 +132,7 @@ export class WritersWork {
       const options = { consistency: "regional" } as const;
       const text = await this.#stage.done(textOf(client.get(path, options)));
       const gone = values.filter((value) => value !== text);
-      // Both are lost if both regions exceeded retention: neither had the other's value.
-      const isWhole = gone.length === 1 || (text === undefined && this.#stage.givesUp);
-      must(isWhole && gone.every((value) => lost.has(value)), () => {
+      must(gone.length === 1 && gone.every((value) => lost.has(value)), () => {
         return `${region} has ${text} in ${path}, and nothing in its journal of ${gone.join()}`;
       });
     }
@@ -227,6 +229,15 @@ export class WritersWork {
     else if ((await fateOf(client.set(path, value, { deadlineMs }))) === "failed") {
       await fateOf(client.create(path, value, { deadlineMs }));
     }
+  }
+
+  /** A partitioned region creates a node, and perhaps changes it. */
+  async #createAlone(cut: string): Promise<void> {
+    const { client } = this.#stage.client(cut);
+    const path = `/many/${this.#chance() < 0.5 ? "lww" : "siblings"}/fresh-${this.#next()}`;
+    if ((await fateOf(client.create(path, "new", { deadlineMs }))) !== "done") return;
+    this.#fresh.push(path);
+    if (this.#chance() < 0.5) await fateOf(client.set(path, "newer", { deadlineMs }));
   }
 
   /** Two regions that are partitioned from each other create the same node. */

@@ -1,7 +1,13 @@
 import type { GroupMember, Puller } from "@meridian/replica";
 import type { Log, RemoteTree } from "@meridian/serving";
 import { invariant } from "@meridian/transport";
-import { type Absence, absencesPath, parseAbsences, type Position } from "@meridian/tree";
+import {
+  type Absence,
+  absencesPath,
+  type LastSync,
+  parseAbsences,
+  type Position,
+} from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
 /** Limits on the tombstones retained for an unreachable region. */
@@ -39,11 +45,18 @@ const listAgeMaxMs = 3_000;
  */
 const stepTimeoutMs = 10_000;
 const retryMs = 1_000;
+/** A mirror has at least this age if no member has heard from its origin since it started. */
+const unknownAgeMs = 2 ** 40;
 
 /** The steps by which an absent region rejoins; see `Attendance`. */
 type Return =
   | { readonly step: "gathering"; readonly sinceMs: number }
-  | { readonly step: "copying"; readonly sinceMs: number; readonly from: string }
+  | {
+      readonly step: "copying";
+      readonly sinceMs: number;
+      readonly from: string;
+      readonly lastSync: LastSync;
+    }
   | { readonly step: "merging"; readonly sinceMs: number };
 
 /**
@@ -54,8 +67,9 @@ type Return =
  * Suppose apac was marked as away and reconnects:
  *
  * 1. It marks itself as returning, and waits until the others see that and retain tombstones.
- * 2. It copies the eventual zones from one region. Nodes missing from the copy were deleted or
- *    never replicated, so apac drops them and records its own lost writes in the journal.
+ * 2. It copies the eventual zones from one region, and keeps the znodes that it has created since
+ *    its last sync. Other znodes that the copy lacks were deleted, so apac drops them, and records
+ *    its own writes to them in the journal.
  * 3. It merges the state of the other regions.
  * 4. It marks itself as back. The others copy apac and accept its changes again.
  *
@@ -83,6 +97,11 @@ export class Attendance {
     if (state === "away" || state === "returning") return "no";
     if (this.#return?.step !== "copying") return "follow";
     return this.#return.from === cluster ? "copy" : "no";
+  }
+
+  /** While this region copies another: how far that one has its writes. */
+  get lastSync(): LastSync | undefined {
+    return this.#return?.step === "copying" ? this.#return.lastSync : undefined;
   }
 
   /** Regions that need not see a tombstone before it is dropped. */
@@ -144,12 +163,21 @@ export class Attendance {
       const ready = others.filter((region) => this.#knowsOfReturn(region));
       const [from] = ready;
       if (from === undefined || (ready.length < others.length && !isOver)) return undefined;
-      this.#return = { step: "copying", sinceMs: nowMs, from };
+      this.#return = { step: "copying", sinceMs: nowMs, from, lastSync: this.#syncOf(own, from) };
       return undefined;
     }
     const missing = others.filter((region) => this.#cursorOf(region) === 0);
     if (missing.length > 0 && !isOver) return undefined;
     return this.#entry({ ...own, state: "back", from: member.tree.appliedIndex, missing });
+  }
+
+  /**
+   * How far a region has this one's writes. It may have more or fewer than the region that wrote
+   * the list, and cannot tell if a zone change has reset its cursor.
+   */
+  #syncOf({ region, taken, takenMs, sinceMs }: Absence, from: string): LastSync {
+    const seen = this.#options.pullers().get(from)?.seenOf(region) ?? 0;
+    return { index: seen > 0 ? seen : taken, timeMs: takenMs > 0 ? takenMs : sinceMs };
   }
 
   /**
@@ -181,8 +209,10 @@ export class Attendance {
       return known === undefined || clock.wallMs() - known.sinceMs > boundMs;
     });
     if (region === undefined) return undefined;
-    const taken = this.#cursorOf(region);
-    return this.#entry({ region, state: "away", sinceMs: 0, taken, from: 0, missing: [] });
+    const ageMs = member.ageMs(region);
+    const takenMs = Math.floor(clock.wallMs() - (ageMs < unknownAgeMs ? ageMs : boundMs));
+    const synced = { taken: this.#cursorOf(region), takenMs };
+    return this.#entry({ region, state: "away", sinceMs: 0, ...synced, from: 0, missing: [] });
   }
 
   #entry(absence: Absence): Absence {

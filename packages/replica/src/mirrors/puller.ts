@@ -13,6 +13,7 @@ import {
   gapOf,
   hasLongPath,
   Holding,
+  type LastSync,
   type Numbering,
   parseZones,
   type Position,
@@ -44,6 +45,8 @@ export interface PullerOptions {
    * Whether to begin with a copy that replaces this region's eventual zones after a long partition.
    */
   readonly replaces: boolean;
+  /** With `replaces`: the znodes that this region has created after this point are kept. */
+  readonly lastSync?: LastSync | undefined;
   readonly replica: Replica;
   readonly settlement?: Settlement;
   /** Whether the region has no room for changes from other clusters. Defaults to false. */
@@ -349,7 +352,10 @@ export class Puller {
     const to = seed.last ? seed.index : 0;
     const replaces = this.#options.replaces && this.#copiedAt === Infinity;
     this.#part = seed.afterPath === "" ? 1 : this.#part + 1;
-    const seedRemote = { ...seed, replaces, part: this.#part, heldBytesMax, guardsWrites: true };
+    const isKeeping = replaces && !this.#options.replica.lacking().has("safe-defaults");
+    const lastSync = isKeeping ? this.#options.lastSync : undefined;
+    const rules = { replaces, lastSync, heldBytesMax, guardsWrites: true };
+    const seedRemote = { ...seed, ...rules, part: this.#part };
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
     if (this.#bringsOtherZones(seed)) this.#broken = true;
     if (seed.last) this.#endSeed(seed, replaces);

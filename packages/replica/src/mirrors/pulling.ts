@@ -17,7 +17,7 @@ export interface PullingOptions extends Pick<PullerOptions, "log"> {
 export function startPuller(
   member: GroupMember,
   { follow, log, copyHeldBytesMax: heldBytesMax }: PullingOptions,
-  pulled: Pick<PullerOptions, "origin" | "replaces" | "onSeen">,
+  pulled: Pick<PullerOptions, "origin" | "replaces" | "lastSync" | "onSeen">,
 ): Puller {
   const { replica, clock, others } = member;
   const { region } = member.place;

@@ -17,6 +17,7 @@ import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
 import { sequenceIn } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
+import { isCreatedSince } from "../zones/last-sync.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
 
@@ -99,11 +100,12 @@ function placeSeed(state: State, draft: Draft, seed: SeedRemote, missing: readon
     if (node.parent !== undefined) parents.add(node.parent);
     draft.takeOut(node, node.deletion(seed.index));
   }
-  if (seed.replaces === true) dropMissing(state, draft, seed.origin, childrenFirst);
+  if (seed.replaces === true) dropMissing(state, draft, seed, childrenFirst);
   for (const change of seed.nodes) {
     const rule = ruleFor(state, seed.origin, change);
     if (rule === "merge") {
-      if (seed.replaces === true) state.eventual.replace(change, draft, takenOf(state));
+      if (seed.replaces === true && !isUnseen(state, seed, change.path))
+        state.eventual.replace(change, draft, takenOf(state));
       mergeChange(state, draft, change);
     }
     if (rule !== "mirror" || change.kind === "deleted") continue;
@@ -250,12 +252,24 @@ export function shareOf({ zones }: State, path: string): Share {
   return zones.ownership(path).cluster === undefined ? "merged" : "mirrored";
 }
 
-/** Removes values that a returning region has, but the region that it copies lacks. */
-function dropMissing(state: State, draft: Draft, origin: string, missing: readonly Znode[]): void {
+/** Removes the values of a returning region that the others have deleted. */
+function dropMissing(
+  state: State,
+  draft: Draft,
+  seed: SeedRemote,
+  missing: readonly Znode[],
+): void {
   for (const node of missing) {
     if (node.stamp === undefined || shareOf(state, node.path) !== "merged") continue;
-    state.eventual.drop(node, draft, takenOf(state), origin);
+    if (!isUnseen(state, seed, node.path))
+      state.eventual.drop(node, draft, takenOf(state), seed.origin);
   }
+}
+
+/** Whether a returning region has a znode at a path that the copied region has never seen. */
+function isUnseen({ nodes, cluster }: State, { lastSync }: SeedRemote, path: string): boolean {
+  const node = nodes.get(path);
+  return node !== undefined && lastSync !== undefined && isCreatedSince(node, cluster, lastSync);
 }
 
 /** Index up to which this region's writes had reached other regions when it was marked as away. */

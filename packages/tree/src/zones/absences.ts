@@ -26,6 +26,8 @@ export interface Absence {
   readonly sinceMs: number;
   /** Index in the region's log up to which its writes had been replicated to other regions. */
   readonly taken: number;
+  /** Wall-clock time up to which they had been replicated, or 0 if the list does not say. */
+  readonly takenMs: number;
   readonly from: number;
   /** Regions that the returning region could not reach during its resync. */
   readonly missing: readonly string[];
@@ -41,7 +43,10 @@ export function parseAbsences(text: string): readonly Absence[] {
 
 function absenceOf(entry: unknown): readonly Absence[] {
   if (typeof entry !== "object" || entry === null) return [];
-  const { region, state, sinceMs, taken, from, missing } = entry as Record<string, unknown>;
+  const { region, state, sinceMs, taken, takenMs, from, missing } = entry as Record<
+    string,
+    unknown
+  >;
   if (typeof region !== "string" || !states.includes(state)) return [];
   return [
     {
@@ -49,6 +54,7 @@ function absenceOf(entry: unknown): readonly Absence[] {
       state: state as Absence["state"],
       sinceMs: countOf(sinceMs),
       taken: countOf(taken),
+      takenMs: countOf(takenMs),
       from: countOf(from),
       missing: Array.isArray(missing) ? missing.filter((name) => typeof name === "string") : [],
     },

@@ -640,6 +640,8 @@ export {
   type IApplyRemote,
   SeedRemote,
   type ISeedRemote,
+  LastSync,
+  type ILastSync,
   SnapshotRecord,
   type ISnapshotRecord,
   SnapshotValue,

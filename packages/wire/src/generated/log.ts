@@ -3759,6 +3759,8 @@ export interface ISeedRemote {
    * state are refused.
    */
   readonly guardsWrites: boolean;
+  /** With `replaces`: the znodes that the consumer has created after this point are kept. */
+  readonly lastSync: ILastSync | undefined;
 }
 /** Codec of SeedRemote. */
 export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemote, readSeedRemote);
@@ -3810,6 +3812,11 @@ export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
   if (m.guardsWrites !== undefined && m.guardsWrites !== false) {
     w.bool(104, m.guardsWrites);
   }
+  if (m.lastSync !== undefined) {
+    const start = w.begin(114);
+    writeLastSync(m.lastSync, w);
+    w.end(start);
+  }
 }
 
 export function readSeedRemote(r: Reader): ISeedRemote {
@@ -3827,6 +3834,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
   let heldBytesMaxValue = 0;
   const uncopiedValue: string[] = [];
   let guardsWritesValue = false;
+  let lastSyncValue: ILastSync | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3872,6 +3880,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
       case 104:
         guardsWritesValue = r.uint32() !== 0;
         break;
+      case 114:
+        lastSyncValue = readNested(r, readLastSync);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3891,7 +3902,46 @@ export function readSeedRemote(r: Reader): ISeedRemote {
     heldBytesMax: heldBytesMaxValue,
     uncopied: uncopiedValue,
     guardsWrites: guardsWritesValue,
+    lastSync: lastSyncValue,
   };
+}
+
+/** The point up to which the other regions have the writes of a region that was away too long. */
+export interface ILastSync {
+  /** Index in the log of the region that was away. */
+  readonly index: number;
+  /** Wall-clock time, in milliseconds since the Unix epoch. */
+  readonly timeMs: number;
+}
+/** Codec of LastSync. */
+export const LastSync: Codec<ILastSync> = codec("LastSync", writeLastSync, readLastSync);
+
+export function writeLastSync(m: Encodable<ILastSync>, w: Writer): void {
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(8, m.index);
+  }
+  if (m.timeMs !== undefined && m.timeMs !== 0) {
+    w.uint64(16, m.timeMs);
+  }
+}
+
+export function readLastSync(r: Reader): ILastSync {
+  let indexValue = 0;
+  let timeMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        indexValue = readUint64(r);
+        break;
+      case 16:
+        timeMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { index: indexValue, timeMs: timeMsValue };
 }
 
 /** One record of a snapshot. */

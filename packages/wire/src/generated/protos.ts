@@ -3100,6 +3100,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
                 uncopied: { rule: "repeated", type: "string", id: 12 },
                 guardsWrites: { type: "bool", id: 13, protoName: "guards_writes" },
+                lastSync: { type: "LastSync", id: 14, protoName: "last_sync" },
+              },
+            },
+            LastSync: {
+              fields: {
+                index: { type: "uint64", id: 1 },
+                timeMs: { type: "uint64", id: 2, protoName: "time_ms" },
               },
             },
             SnapshotRecord: {
