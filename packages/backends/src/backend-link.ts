@@ -12,6 +12,7 @@ import type { Backend, BackendConnection } from "./backend.ts";
 import { KeptNodes } from "./kept-nodes.ts";
 import { OwnNodes } from "./own-nodes.ts";
 import type { FailoverPolicy } from "./root-plan.ts";
+import { admit, isExposed } from "./sync/admission.ts";
 import { PathBacklog } from "./sync/backlog.ts";
 import { absorb, type ConnectedBackend } from "./sync/connected-backend.ts";
 import { Decider } from "./sync/decider.ts";
@@ -104,6 +105,11 @@ export class BackendLink {
   /** See `BackendConnection`. */
   get flagged(): readonly string[] {
     return this.#fenced?.flagged ?? [];
+  }
+
+  /** Whether the tree shows the backend's protected data to every client. */
+  get isOpen(): boolean {
+    return this.store !== undefined && isExposed(this.#context);
   }
 
   get memory(): Readonly<LinkContext["memory"]> {
@@ -229,6 +235,7 @@ export class BackendLink {
   async #serve(connection: BackendConnection): Promise<void> {
     const context = this.#context;
     const { backend, root, regionLog, log } = context;
+    await admit(context, connection);
     const found = await claim(context, connection);
     const { store } = found.note;
     const kept = new KeptNodes(log);

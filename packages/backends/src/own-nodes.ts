@@ -139,6 +139,22 @@ export function oversize({ dataBytesMax }: Backend, write: BackendWrite): string
 }
 
 /**
+ * Returns the reason that a backend cannot keep a node of a session with this timeout, phrased to
+ * be appended to its path, or undefined if it can. If the region were lost, the backend would give
+ * a lock away while its holder still relies on it.
+ */
+export function outlasted(backend: Backend, timeoutMs: number): string | undefined {
+  const leaseMs = backend.leaseMs(timeoutMs);
+  if (timeoutMs <= leaseMs) return undefined;
+  const asked = Math.ceil(timeoutMs / 1_000);
+  const kept = Math.floor(leaseMs / 1_000);
+  return (
+    `has a session or lease of ${asked} s, but the backend keeps it for only ${kept} s: ` +
+    `use at most ${kept} s, or another primary backend`
+  );
+}
+
+/**
  * Returns the etcd lock queue that a write belongs to, if any. The queue's keys are named after
  * their leases and ordered by create revision, so a transaction may contain only one of them.
  */

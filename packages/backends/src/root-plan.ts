@@ -24,6 +24,14 @@ export const defaultFailover: FailoverPolicy = {
   dryRun: false,
 };
 
+/** What must hold before a backend joins a root. */
+export interface JoinGuards {
+  /** Whether the root must admit only some clients, as the backend does. */
+  readonly needsClosedRoot: boolean;
+  /** Whether the backend is refused as a standby if that would overwrite its data. */
+  readonly keepsData: boolean;
+}
+
 /** One entry of a region's list of stores. */
 export type OwnBackend =
   | {
@@ -33,6 +41,7 @@ export type OwnBackend =
        * while the backend is unreachable.
        */
       readonly isOptional?: boolean;
+      readonly guards?: JoinGuards;
     }
   /** The region's own log, as a store for one root or for all roots. */
   | { readonly system: typeof ownStore; readonly root?: string | undefined };
@@ -43,6 +52,8 @@ export interface RootPlan {
   readonly name: string;
   readonly root: string;
   readonly backends: readonly Backend[];
+  /** The guards of the backends that have any, by name. */
+  readonly guards: ReadonlyMap<string, JoinGuards>;
   /** Names of the stores, in failover order. */
   readonly order: readonly string[];
 }
@@ -68,7 +79,12 @@ export function rootPlans(list: readonly OwnBackend[]): readonly RootPlan[] {
     const names = named.map(({ system }) => (system === ownStore ? ownStore : system.name));
     const isOptional = named.some((entry) => entry.system !== ownStore && entry.isOptional);
     const backends = group.backends.map(withoutRecords);
-    return { ...group, backends, order: [...new Set(isOptional ? [...names, ownStore] : names)] };
+    const guards = new Map<string, JoinGuards>();
+    for (const entry of named) {
+      if (entry.system !== ownStore && entry.guards) guards.set(entry.system.name, entry.guards);
+    }
+    const order = [...new Set(isOptional ? [...names, ownStore] : names)];
+    return { ...group, backends, guards, order };
   });
 }
 

@@ -30,16 +30,23 @@ export const sourceForm =
  * @throws {InputError}
  */
 export function parseSource(text: string): ImportSource {
-  const fault = faultOfList(text);
+  const fault = faultOfAddress(text);
   if (fault !== undefined) throw new InputError(fault);
   return parseRecordedSource(text);
+}
+
+/** Returns advice if an address would be read as another one than its author means. */
+export function faultOfAddress(text: string): string | undefined {
+  if (!/^consul:\/\/.*\?\w+=/s.test(text)) return faultOfList(text);
+  const remedy = "name a server of the datacenter that you mean, and give a token as a credential";
+  return `"${text}" has a query, which would be part of the prefix: ${remedy}`;
 }
 
 /**
  * Returns advice if the servers of an address are not one list before one path. In
  * `a:2181/app,b:2181/app` the path would be `/app,b:2181/app`. Other paths may contain commas.
  */
-export function faultOfList(text: string): string | undefined {
+function faultOfList(text: string): string | undefined {
   const [, scheme, rest = ""] = /^((?:zookeeper|etcd|consul):\/\/)(.*)$/s.exec(text) ?? [];
   const entries = rest.split(/[,;\s]+/).map((entry) => {
     const [, url, server = "", path = ""] = /^(\w+:\/\/)?([^/]*)(.*)$/.exec(entry) ?? [];

@@ -58,3 +58,8 @@ test.each(["10.0.0.8:2379", "http://a", "etcd://", "etcd://a:1,,b", "etcd://a:70
     expect(() => parseSource(text)).toThrow(`zookeeper://HOST:PORT,…/CHROOT`);
   },
 );
+
+test("a query is not taken for a part of Consul's prefix", () => {
+  expect(() => parseSource("consul://10.0.0.6/app/?dc=dc2")).toThrow("has a query");
+  expect(parseSource("consul://10.0.0.6/why?/").part).toBe("/why?/");
+});

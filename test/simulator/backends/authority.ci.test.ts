@@ -156,19 +156,6 @@ test.each([false, true])(
   },
 );
 
-test("a session that is longer than the backend's lease is warned of, once", async () => {
-  const { scene, first, client, clientOf, outcome, warnings } = await startRegion(9);
-  first.leaseMsMax = 40_000;
-  const warned = async (): Promise<number> => {
-    await scene.run(12_000);
-    return warnings.filter((message) => message.includes("at most 40000 ms")).length;
-  };
-  await outcome((await clientOf(2, 40_000)).create(a, "", CreateMode.EPHEMERAL));
-  expect(await warned()).toBe(0);
-  await outcome(client.create(b, "", CreateMode.EPHEMERAL));
-  expect(await warned()).toBe(1);
-});
-
 test("a new leader keeps the gap that watchers must be told of", async () => {
   const { first, tree, level, killLeader } = await startRegion(9);
   await level();

@@ -19,6 +19,8 @@ interface Options {
   readonly servers?: number;
   readonly old?: Readonly<Record<string, string | number>>;
   readonly failover?: Partial<FailoverPolicy>;
+  /** The guards of both backends. A new leader reads them anew. */
+  readonly guards?: { needsClosedRoot: boolean; keepsData: boolean };
   readonly prepare?: (first: MemoryBackend) => void;
 }
 
@@ -26,7 +28,7 @@ export type BackedRegion = Awaited<ReturnType<typeof startRegion>>;
 
 /** Starts a three-member region whose nodes below `root` are also stored in external backends. */
 export async function startRegion(seed: number, options: Options = {}) {
-  const { isTree = false, old = {}, failover = {}, prepare } = options;
+  const { isTree = false, old = {}, failover = {}, prepare, guards } = options;
   const scene = new Scene(seed, [plan]);
   const first = new MemoryBackend(scene.clock, "first", isTree);
   const second = new MemoryBackend(scene.clock, "second", !isTree);
@@ -38,7 +40,7 @@ export async function startRegion(seed: number, options: Options = {}) {
   const { log, warnings } = warningLog();
   const make = (member: GroupMemberOptions): Part => {
     const backends = configured.stores.map((name): OwnBackend => {
-      return name === "meridian" ? { system: name } : { system: { first, second }[name].at(root) };
+      return { system: name === "meridian" ? name : { first, second }[name].at(root), guards };
     });
     const follow = scene.follow(member.place.node);
     const region = new RegionalMember({ ...member, log, follow, backends, failover });

@@ -45,7 +45,14 @@ test("a key that Consul hides stays, and one that it cannot name is refused", as
   const auth = join(scratch.path, "auth");
   writeFileSync(auth, (await put("acl/token", { Policies: [{ ID }] }))["SecretID"] ?? "");
   const backend = { address: `consul://${address}/app/`, root, auth };
-  await using cluster = await Cluster.start(scratch, 1, { backend });
+  {
+    await using place = new Scratch("backend-open");
+    await using open = await Cluster.start(place, 1, { backend });
+    await untilAll(open, ({ reason }) => reason.includes("is open to every client"));
+  }
+  await using cluster = await Cluster.start(scratch, 1, {
+    backend: { ...backend, acceptOpen: true },
+  });
   await level(cluster);
   const client = await cluster.client();
   await client.create(`${root}/app/secret`, "1", { parents: true });

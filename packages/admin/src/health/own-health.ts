@@ -204,13 +204,17 @@ export function awayText(
 
 function backendFindings({ region, backends }: IStatusResponse): readonly Finding[] {
   return backends.flatMap((backend) => {
-    const { name, state, kept } = backend;
+    const { name, root, state, kept, open } = backend;
     const [first] = kept;
     const others = kept.length > 1 ? `, and ${kept.length - 1} more` : "";
     const differing = `${first?.path} differs in ${name}: ${first?.reason}${others}`;
+    const exposure =
+      `${name} needs credentials, but ${root} is open to every client: ` +
+      "close it, or give the backend `acceptOpen: true`";
     return [
       ...(state === "away" ? [fault("backend-away", region, awayText(region, backend))] : []),
       ...(first === undefined ? [] : [notice("backend-differs", region, differing)]),
+      ...(open ? [notice("open", region, exposure)] : []),
     ];
   });
 }

@@ -3,6 +3,7 @@ import type { Session } from "@meridian/tree";
 import type { BackendLink } from "../backend-link.ts";
 import type { Gate } from "../gate/gate.ts";
 import { holdersOf, proxyOf } from "../native-owners.ts";
+import { outlasted } from "../own-nodes.ts";
 import type { RegionLog } from "../region-log.ts";
 
 /**
@@ -118,7 +119,12 @@ export class LeaseKeeper {
     } as const;
     // Without this entry, a later leader overestimates the leases' age, which is safe.
     log.member.propose([encodeCommand(log.commandOf(operation))]);
-    return sessions.filter(({ timeoutMs }) => timeoutMs > link.backend.leaseMs(timeoutMs));
+    return this.outlasting(link);
+  }
+
+  /** The sessions that are longer than the lease which their nodes have in a backend. */
+  outlasting(link: BackendLink): readonly Session[] {
+    return this.#leased(link).filter((it) => outlasted(link.backend, it.timeoutMs) !== undefined);
   }
 
   /** The age of a lease that this leader has never renewed. */

@@ -10,6 +10,7 @@ import { BackendLink } from "../backend-link.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Offer } from "../gate/offer.ts";
 import { listedMax } from "../kept-nodes.ts";
+import { outlasted } from "../own-nodes.ts";
 import type { RegionLog } from "../region-log.ts";
 import { type FailoverPolicy, ownStore, type RootPlan } from "../root-plan.ts";
 import type { LinkedRoot } from "../sync/link-context.ts";
@@ -99,7 +100,12 @@ export class Root implements LinkedRoot {
       const isSilent = health.silentMs >= this.#options.policy.latencyMs && health.isUp;
       const state = isSilent ? { state: "away", reason: silence(health.silentMs) } : link;
       const counts = { waiting, holders: this.#leases.holdersAt(link).length, lost: memory.lost };
-      const named = { name: backend.name, root: backend.root, kept: kept.listed };
+      const named = {
+        name: backend.name,
+        root: backend.root,
+        kept: kept.listed,
+        open: link.isOpen,
+      };
       const flags = { flagged: flagged.slice(0, listedMax), flaggedCount: flagged.length };
       return { ...named, ...flags, state: state.state, reason: state.reason, ...counts, ...ofRoot };
     });
@@ -304,7 +310,16 @@ export class Root implements LinkedRoot {
     if (delay !== undefined) return delay;
     if (this.#authority?.isInOffice === false)
       return `${authority} is still being compared with the tree`;
-    return lagOf(target) ?? flawOf(target) ?? this.#tie();
+    return lagOf(target) ?? flawOf(target) ?? this.#leaseFault(target) ?? this.#tie();
+  }
+
+  /** Names a znode that the next authority could not keep for as long as its owner lives. */
+  #leaseFault(target: BackendLink | undefined): string | undefined {
+    const [session] = target === undefined ? [] : this.#leases.outlasting(target);
+    if (target === undefined || session === undefined) return undefined;
+    const { backend } = target;
+    const path = [...session.ephemerals].find((it) => backend.holds(it));
+    return `${backend.name}: ${path} ${outlasted(backend, session.timeoutMs)}`;
   }
 
   /** The condition that delays the automatic return to the preferred store. */
@@ -371,7 +386,7 @@ export class Root implements LinkedRoot {
     while (target.waiting > 0 && answers(target) && !target.memory.isOffering) {
       await sleep(regionLog.member.clock, catchUpPollMs);
     }
-    return lagOf(target, 0) ?? flawOf(target) ?? this.#tie();
+    return lagOf(target, 0) ?? flawOf(target) ?? this.#leaseFault(target) ?? this.#tie();
   }
 
   async #write(record: AuthorityRecord, isNewEpoch = false): Promise<void> {

@@ -8,7 +8,7 @@ import {
 } from "@meridian/tree";
 import type { BackendTransaction, BackendWrite } from "../backend.ts";
 import type { Offer, Rejection } from "../gate/offer.ts";
-import { oversize, type OwnNodes } from "../own-nodes.ts";
+import { outlasted, oversize, type OwnNodes } from "../own-nodes.ts";
 import { Batch, type Proposed } from "./batch.ts";
 import type { ConnectedBackend } from "./connected-backend.ts";
 
@@ -46,10 +46,11 @@ export function decisionOf(
   return own.tree.rehearse((attempt): Decision => {
     for (const offer of offers) {
       if (!batch.isNext(offer)) continue;
+      const owners = new Map(offer.paths.map((path) => [path, ownerAt(own, path)]));
       const tried = attempt(offer.command);
       if (tried.changes.length === 0) continue;
       const proposed = proposedOf(own, offer, tried);
-      const rejection = rejectionOf(connected, proposed);
+      const rejection = rejectionOf(connected, proposed) ?? refuseLongLease(own, proposed, owners);
       if (rejection !== undefined && batch.proposals.length === 0) return { offer, rejection };
       if (rejection !== undefined || batch.overlaps(proposed)) tried.undo();
       else if (!batch.add(proposed)) break;
@@ -157,6 +158,26 @@ function rejectionOf(
     if (reason !== undefined) return { code: "UNSUPPORTED", message: `${name}: ${path} ${reason}` };
   }
   return undefined;
+}
+
+/** A node that keeps the owner which it has in `owners` stays writable. */
+function refuseLongLease(
+  own: OwnNodes,
+  { writes }: Proposed,
+  owners: ReadonlyMap<string, number>,
+): Rejection | undefined {
+  for (const write of writes) {
+    if (write.kind !== "put" || typeof write.owner !== "object") continue;
+    const { path, owner } = write;
+    const reason = outlasted(own.backend, owner.timeoutMs);
+    if (reason === undefined || owners.get(path) === ownerAt(own, path)) continue;
+    return { code: "UNSUPPORTED", message: `${own.backend.name}: ${path} ${reason}` };
+  }
+  return undefined;
+}
+
+function ownerAt({ tree }: OwnNodes, path: string): number {
+  return tree.stat(path)?.ephemeralOwner ?? 0;
 }
 
 function partsOf(operation: Operation): readonly NodeOperation[] {

@@ -1,4 +1,4 @@
-import { faultOfList, parseSource, sourceForm } from "@meridian/connectors/address";
+import { faultOfAddress, parseSource, sourceForm } from "@meridian/connectors/address";
 import * as z from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
@@ -10,7 +10,7 @@ export const backendSchema: z.ZodType<BackendConfig> = z.strictObject({
     .string()
     .superRefine((text, context) => {
       if (isStore(text)) return;
-      const fault = faultOfList(text);
+      const fault = faultOfAddress(text);
       const message = fault ?? `${sourceForm}, or meridian`;
       context.addIssue({ code: "custom", message, params: { rule: fault !== undefined } });
     })
@@ -33,6 +33,16 @@ export const backendSchema: z.ZodType<BackendConfig> = z.strictObject({
     })
     .optional()
     .describe("Connects to the backend over TLS."),
+  acceptOpen: z
+    .boolean()
+    .optional()
+    .describe(
+      "Attaches a backend that needs credentials even if its root is open to every client.",
+    ),
+  overwrite: z
+    .boolean()
+    .optional()
+    .describe("Attaches a standby even if that overwrites data that it has."),
   acks: z
     .literal("async")
     .optional()

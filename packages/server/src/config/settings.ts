@@ -176,6 +176,10 @@ export interface BackendConfig {
         readonly key?: string | undefined;
       }
     | undefined;
+  /** Whether the backend joins even if it needs credentials, and its root admits every client. */
+  readonly acceptOpen?: boolean | undefined;
+  /** Whether the backend joins as a standby even if that overwrites its data. */
+  readonly overwrite?: boolean | undefined;
   /** With `async`, writes continue while the backend is down, as if `meridian` were listed last. */
   readonly acks?: "async" | undefined;
 }

@@ -14,16 +14,21 @@ export async function backendsOf({
 }
 
 async function backendOf(
-  { address, root, auth, tls, acks }: BackendConfig,
+  { address, root, auth, tls, acks, acceptOpen = false, overwrite = false }: BackendConfig,
   region: string,
 ): Promise<OwnBackend> {
   if (address === ownStore) return { system: ownStore, root };
-  const place = root ?? usualTarget(parseSource(address), region);
+  const source = parseSource(address);
+  const place = root ?? usualTarget(source, region);
   // Load the clients lazily to save memory: most nodes have no backend.
   const { systemAt } = await import("@meridian/connectors");
   const system = systemAt(address, place, async () => {
     const proof = auth === undefined ? undefined : (await readInput(auth)).trim();
     return { auth: proof, cacert: tls?.authority, cert: tls?.certificate, key: tls?.key };
   });
-  return { system, isOptional: acks === "async" };
+  // ZooKeeper's logins only serve its ACLs, and the znodes keep those.
+  const hasLogin = auth !== undefined && source.kind !== "zookeeper";
+  const isProtected = hasLogin || tls?.certificate !== undefined;
+  const guards = { needsClosedRoot: isProtected && !acceptOpen, keepsData: !overwrite };
+  return { system, isOptional: acks === "async", guards };
 }

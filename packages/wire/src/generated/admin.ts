@@ -910,6 +910,8 @@ export interface IBackendStatus {
   readonly flagged: readonly string[];
   /** Number of such znodes. */
   readonly flaggedCount: number;
+  /** Whether the backend needs credentials, while its root admits every client without acceptOpen. */
+  readonly open: boolean;
 }
 /** Codec of BackendStatus. */
 export const BackendStatus: Codec<IBackendStatus> = codec(
@@ -968,6 +970,9 @@ export function writeBackendStatus(m: Encodable<IBackendStatus>, w: Writer): voi
   if (m.flaggedCount !== undefined && m.flaggedCount !== 0) {
     w.uint64(120, m.flaggedCount);
   }
+  if (m.open !== undefined && m.open !== false) {
+    w.bool(128, m.open);
+  }
 }
 
 export function readBackendStatus(r: Reader): IBackendStatus {
@@ -986,6 +991,7 @@ export function readBackendStatus(r: Reader): IBackendStatus {
   let lostValue = 0;
   const flaggedValue: string[] = [];
   let flaggedCountValue = 0;
+  let openValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1034,6 +1040,9 @@ export function readBackendStatus(r: Reader): IBackendStatus {
       case 120:
         flaggedCountValue = readUint64(r);
         break;
+      case 128:
+        openValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1054,6 +1063,7 @@ export function readBackendStatus(r: Reader): IBackendStatus {
     lost: lostValue,
     flagged: flaggedValue,
     flaggedCount: flaggedCountValue,
+    open: openValue,
   };
 }
 

@@ -261,6 +261,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 lost: { type: "uint64", id: 13 },
                 flagged: { rule: "repeated", type: "string", id: 14 },
                 flaggedCount: { type: "uint64", id: 15, protoName: "flagged_count" },
+                open: { type: "bool", id: 16 },
               },
             },
             ChangeAuthorityRequest: {
