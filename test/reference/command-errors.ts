@@ -38,8 +38,8 @@ export const migrationCodes: CodeGroup = {
   errorName: "MigrationError",
   texts: {
     CONFLICT:
-      "The target holds other data or belongs to another migration, or a backend cannot give up " +
-      "the primary role yet. The message names the obstacle.",
+      "The copy would expose, lose or overwrite data, the source is empty, or a backend cannot " +
+      "give up the primary role yet. The message names the obstacle.",
     IO: "The source or the backend cannot be read. Check its address and credentials.",
     TAKEN_OVER: "Another process has continued this migration. Run only one at a time.",
   } satisfies Record<Exclude<MigrationErrorCode, "INTERRUPTED">, string>,

@@ -16,6 +16,8 @@ export interface SourceNode extends Pick<BackendNode, "path" | "data"> {
   readonly refusal?: string;
   /** For ZooKeeper, the sequence number of the next sequential child. */
   readonly nextSequence?: number;
+  /** For ZooKeeper, the number of writes since the creation. Absent if it is 0. */
+  readonly version?: number;
 }
 
 /** How a source is read. */
@@ -43,7 +45,7 @@ export interface Snapshot {
   readonly flagged?: readonly string[];
   /** The paths that are left out, because Meridian reserves their names. */
   readonly reserved?: readonly string[];
-  /** Set if the source admits only its own users. */
+  /** Set if the source admits only its own users or tokens. */
   readonly hasAuthentication?: true;
 }
 
@@ -91,7 +93,7 @@ export async function* sourceEventsOf(
       for (;;) {
         const { done, value: page } = await within(answerMsMax, pages.next());
         if (done === true) break;
-        for (const node of page) nodes.push(sourceNodeOf(node));
+        for (const node of page) nodes.push(sourceNodeOf(system, node));
         onRead(nodes.length);
       }
       yield { kind: "whole", nodes, ...(await within(answerMsMax, remarksOf(connection))) };
@@ -101,7 +103,8 @@ export async function* sourceEventsOf(
         const changes = await within(answerMsMax, connection.sync());
         // ZooKeeper before 3.6 has no recursive watches, so the tree is rescanned each time.
         const pauseMs = Math.max(quietMs, 4 * (performance.now() - beganMs));
-        for (const event of changes.map(eventOf)) if (event !== undefined) yield event;
+        const events = changes.map((change) => eventOf(system, change));
+        for (const event of events) if (event !== undefined) yield event;
         yield { kind: "current" };
         await alarm.within(pauseMs);
       }
@@ -137,21 +140,22 @@ async function within<T>(limitMs: number | undefined, answer: Promise<T>): Promi
   return await Promise.race([answer, silence]).finally(() => clearTimeout(timer));
 }
 
-function eventOf({ nodes, gone }: BackendChange): SourceEvent | undefined {
+function eventOf(system: Backend, { nodes, gone }: BackendChange): SourceEvent | undefined {
   if (nodes.length + gone.length === 0) return undefined;
   const present = new Set(nodes.map(({ path }) => path));
   const left = gone.filter((path) => !present.has(path));
-  return { kind: "changes", nodes: nodes.map(sourceNodeOf), gone: left };
+  return { kind: "changes", nodes: nodes.map((node) => sourceNodeOf(system, node)), gone: left };
 }
 
-function sourceNodeOf(node: BackendNode): SourceNode {
-  const { path, data, owner, access, refusal, nextSequence } = node;
+function sourceNodeOf({ isTree }: Backend, node: BackendNode): SourceNode {
+  const { path, data, owner, access, refusal, nextSequence, version = 0 } = node;
   return {
     path,
     data,
     ...(owner !== undefined && { ephemeral: true }),
     ...(refusal === undefined ? access && { access } : { refusal }),
     ...(nextSequence !== undefined && { nextSequence }),
+    ...(isTree && version > 0 && { version }),
   };
 }
 

@@ -1,9 +1,10 @@
 import type { Meridian } from "@meridian/client";
-import { type SourceEvent, startOf } from "@meridian/connectors";
+import { type Snapshot, type SourceEvent, startOf } from "@meridian/connectors";
 
 import { parentOf } from "@meridian/tree";
 import { isInternal, readRecord } from "./record.ts";
 import { type Move, sourceEvents } from "./move.ts";
+import { refusePartial } from "./partial-source.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A path where the target differs from the source. */
@@ -52,16 +53,20 @@ export async function compare(
       return node.digest !== undefined && path.startsWith(start);
     return source.has(parentOf(path)) && (isBackend || node.czxid > (stored?.czxid ?? Infinity));
   };
+  const takeSnapshot = (snapshot: Snapshot): void => {
+    if (!isBackend) refusePartial(snapshot, move.to, "nothing was compared");
+    takeAll(source, snapshot);
+    for (const path of source.keys()) {
+      if (!isSame(path)) suspects.set(path, new Set([source.get(path)]));
+    }
+    for (const path of target.nodes.keys()) {
+      if (!source.has(path) && isCounted(path)) suspects.set(path, new Set([undefined]));
+    }
+  };
   let untilMs = 0;
   for await (const event of sourceEvents(move, signal)) {
     if (event.kind === "whole") {
-      takeAll(source, event);
-      for (const path of source.keys()) {
-        if (!isSame(path)) suspects.set(path, new Set([source.get(path)]));
-      }
-      for (const path of target.nodes.keys()) {
-        if (!source.has(path) && isCounted(path)) suspects.set(path, new Set([undefined]));
-      }
+      takeSnapshot(event);
       untilMs = Date.now() + lagMsMax;
     } else if (event.kind === "changes") {
       takeAll(source, event);

@@ -4,11 +4,10 @@ import { durationText } from "@meridian/input";
 
 import { Holders, holdersMsMax } from "./holders.ts";
 import { MigrationError } from "./migration-error.ts";
-import type { Mirror } from "./mirror.ts";
-import { followSource, type Move, readSource } from "./move.ts";
-import { type Omission, omissionsOf } from "./omissions.ts";
+import { homeOf, type Mirror } from "./mirror.ts";
+import { admitSecrets, followSource, type Move, readSource } from "./move.ts";
+import { type Omission, omissionsOf, refuseLosses } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
-import { readRecord } from "./record.ts";
 
 /** What a cutover leaves if it fails now. */
 export type CutoverState =
@@ -28,7 +27,10 @@ export interface CutoverOptions {
    * Undefined if the writers have already stopped.
    */
   readonly writersStopped: (() => Promise<void>) | undefined;
-  /** Makes a cluster's doors report revisions above the source's last one. */
+  /**
+   * Makes a cluster's doors report revisions above a number. It is called with 0 before the first
+   * write, so that a caller that may not is refused in time.
+   */
   raiseRevisions(cluster: string, above: number): Promise<void>;
   /** Called while the cutover waits for leases or sessions, with their nodes and the time left. */
   onHolders(text: string, leftMs: number): void;
@@ -90,6 +92,7 @@ export class Cutover {
    * aborts.
    */
   async run(): Promise<CutOver> {
+    await this.#raiseRevisions(0);
     let nodes: number | undefined;
     const listener = {
       onApplied: async (event: SourceEvent, mirror: Mirror, written: number) => {
@@ -98,7 +101,7 @@ export class Cutover {
         refuseDifferences(mirror);
         this.#holders.take(event);
         if (!(await this.#isDone(event, mirror, written))) return false;
-        await this.#raiseRevisions(mirror);
+        await this.#raiseRevisions(this.#revision);
         if (mirror.access.size > 0) this.#options.onState("acls-set");
         await mirror.setAccess();
         this.#options.onState("unknown");
@@ -178,16 +181,17 @@ export class Cutover {
     refusePartial(snapshot, this.#move.to, "the cutover was not performed");
     this.#revision = snapshot.revision ?? 0;
     this.#omissions = omissionsOf(this.#move.address, snapshot);
+    refuseLosses(this.#omissions, this.#move.acceptLoss);
+    await admitSecrets(this.#meridian, this.#move, snapshot.nodes);
     const isHeld = !this.#options.abandonsSessions && snapshot.nodes.some((it) => it.ephemeral);
     return (await mirror.apply(snapshot)) === 0 && !isHeld;
   }
 
-  async #raiseRevisions(mirror: Mirror): Promise<void> {
+  async #raiseRevisions(above: number): Promise<void> {
+    const { source, to } = this.#move;
     // No door exposes Consul's indexes.
-    if (this.#move.source.kind === "consul") return;
-    const { mzxid = 0 } = (await readRecord(this.#meridian, this.#move.to)) ?? {};
-    if (mzxid <= this.#revision)
-      await this.#options.raiseRevisions(await mirror.home(), this.#revision);
+    if (source.kind === "consul") return;
+    await this.#options.raiseRevisions(await homeOf(this.#meridian, to), above);
   }
 
   async #awaitWriters(): Promise<void> {

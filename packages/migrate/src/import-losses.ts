@@ -1,4 +1,4 @@
-import type { ChildList, Meridian } from "@meridian/client";
+import type { ChildList, Meridian, Stat } from "@meridian/client";
 import type { SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
 import { dataBytesMax, isDoorRecord, joinPath, validatePath } from "@meridian/tree";
@@ -25,10 +25,18 @@ export async function overwrittenBy(
       return undefined;
     });
     if (now?.stat.ephemeralOwner !== 0) return;
-    const hasValue = now.data.byteLength > 0 || now.stat.version > 0;
-    if (hasValue && Buffer.compare(now.data, data) !== 0) paths.push(path);
+    if (hasOtherValue(now, data)) paths.push(path);
   });
   return paths;
+}
+
+/** Whether a znode has a value other than `data`. A mere parent has none. */
+export function hasOtherValue(
+  now: { readonly data: Uint8Array; readonly stat: Pick<Stat, "version"> },
+  data: Uint8Array,
+): boolean {
+  const hasValue = now.data.byteLength > 0 || now.stat.version > 0;
+  return hasValue && Buffer.compare(now.data, data) !== 0;
 }
 
 /** Returns the topmost non-ephemeral nodes under the prefix `start` that the source lacks. */

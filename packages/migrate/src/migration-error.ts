@@ -4,7 +4,8 @@ import { OperatorError } from "@meridian/input";
 export type MigrationErrorCode =
   | "IO" // The source cannot be read.
   | "CONFLICT" // The target holds other data, or belongs to another migration.
-  | "REGION_UNAVAILABLE" // No region with a backend has a leader.
+  | "PERMISSION_DENIED" // The caller may not raise the doors' revisions.
+  | "REGION_UNAVAILABLE" // The cluster that must be asked has no leader.
   | "DEADLINE" // A wait has outlasted the timeout.
   | "TAKEN_OVER" // Another process has taken over this migration.
   | "INTERRUPTED";

@@ -21,6 +21,7 @@ import {
   type StoredRecord,
 } from "./record.ts";
 import { digestOf, TargetCopy, type TargetNode } from "./target-copy.ts";
+import { versionWrites } from "./versions.ts";
 
 /** Options for `Mirror`. */
 export interface MirrorOptions {
@@ -55,6 +56,8 @@ interface Value {
   readonly path: string;
   readonly data: Uint8Array;
   readonly digest: string;
+  /** The version that the copy must have. It is 0, and unused, for a key. */
+  readonly version: number;
 }
 
 /** A write to the target, with the state to record in `TargetCopy` afterwards. */
@@ -90,6 +93,8 @@ export class Mirror implements AsyncDisposable {
   readonly #shared: Set<string>;
   /** True until the first sync. Until then, everything in the target belongs to other clients. */
   #isFresh: boolean;
+  /** The zxid at which the migration began. */
+  readonly #beganAt: number;
   #record: MoveRecord;
   #version: number;
   #copy: TargetCopy | undefined;
@@ -97,6 +102,7 @@ export class Mirror implements AsyncDisposable {
   private constructor(meridian: Meridian, stored: StoredRecord, options: MirrorOptions) {
     this.#meridian = meridian;
     this.#options = options;
+    this.#beganAt = stored.czxid;
     this.#record = stored.record;
     this.#version = stored.version;
     this.#isFresh = stored.record.token === "";
@@ -135,12 +141,6 @@ export class Mirror implements AsyncDisposable {
     });
   }
 
-  /** The cluster that owns the target now. The change stream may come from a mirror of it. */
-  async home(): Promise<string> {
-    const { receipt } = await this.#meridian.exists(this.#options.to, { consistency: "strict" });
-    return receipt.position.cluster;
-  }
-
   /** Applies a source event to the target and returns the number of nodes written. */
   async apply(event: SourceEvent): Promise<number> {
     if (event.kind === "current") return 0;
@@ -150,13 +150,14 @@ export class Mirror implements AsyncDisposable {
     for (const node of event.nodes.filter(({ path }) => path !== record)) {
       this.#noteRest(node);
       if (node.ephemeral === true) ofSessions.push(node.path);
-      else nodes.set(node.path, { path: node.path, data: node.data, digest: digestOf(node.data) });
+      else nodes.set(node.path, valueOf(node));
     }
     const gone = [...this.#goneIn(event, nodes), ...ofSessions];
     for (const path of gone) {
       for (const known of [this.wanted, this.access, this.#numbers]) known.delete(path);
     }
     for (const { path, digest } of nodes.values()) this.wanted.set(path, digest);
+    await this.#deleteOutrun(nodes, new Set(gone));
     const { steps, holding } = this.#plan({ gone, nodes: [...nodes.values()] });
     for (const { path, refusal, ephemeral } of event.nodes) {
       const reason = path === record ? recordNameRefusal : refusal;
@@ -164,7 +165,7 @@ export class Mirror implements AsyncDisposable {
     }
     await this.#write(steps);
     for (const path of holding) await this.#vacate(path);
-    return steps.length + holding.length;
+    return steps.length + holding.length + (await this.#raiseVersions([...nodes.values()]));
   }
 
   /**
@@ -183,7 +184,7 @@ export class Mirror implements AsyncDisposable {
 
   /** Applies the source's access control lists, which restrict writes from then on. */
   async setAccess(): Promise<void> {
-    const cluster = await this.home();
+    const cluster = await homeOf(this.#meridian, this.#options.to);
     const { nodes } = this.#target;
     // Skip ACLs set by an interrupted cutover, because they may deny this client further changes.
     const open = [...this.access].filter(([path]) => nodes.get(path)?.isGuarded === false);
@@ -222,6 +223,49 @@ export class Mirror implements AsyncDisposable {
       }
     }
     return { steps, holding };
+  }
+
+  /**
+   * Deletes the copies whose versions would end above the source's, so that they are created again.
+   * That happens if the source has deleted and recreated a znode. A znode that the target had
+   * before the migration stays, and so does one with a descendant that this event cannot replace.
+   */
+  async #deleteOutrun(values: ReadonlyMap<string, Value>, gone: ReadonlySet<string>) {
+    if (this.#options.kind !== "zookeeper") return;
+    const { nodes } = this.#target;
+    const isReplaceable = (path: string): boolean => {
+      const isOwn = this.#isCopy(path) && (nodes.get(path)?.czxid ?? 0) > this.#beganAt;
+      return isOwn && (values.has(path) || gone.has(path));
+    };
+    const going = new Set<string>();
+    for (const [path, value] of values) {
+      const last = (nodes.get(path)?.version ?? -1) + (this.#has(path, value) ? 0 : 1);
+      if (last <= value.version || going.has(path) || !isReplaceable(path)) continue;
+      const below = this.#target.below(path);
+      if (below.every(isReplaceable)) for (const each of [path, ...below]) going.add(each);
+    }
+    const paths = [...going].toSorted().toReversed();
+    await this.#write(paths.map((path) => deletionOf(path, nodes.get(path) as TargetNode)));
+  }
+
+  /** Brings the versions of current copies up to the source's. Returns how many were behind. */
+  async #raiseVersions(values: readonly Value[]): Promise<number> {
+    const versionAt = (path: string): number => this.#target.nodes.get(path)?.version ?? 0;
+    const isBehind = (value: Value): boolean => {
+      const { path, version } = value;
+      return versionAt(path) < version && this.#isCopy(path) && this.#has(path, value);
+    };
+    const behind = values.filter(isBehind);
+    for (let left = behind; left.length > 0; left = left.filter(isBehind)) {
+      const steps = left.map((value): Step => {
+        const { path, data, digest } = value;
+        const operations = versionWrites(value, versionAt(path));
+        const bytes = operations.length * path.length + data.byteLength;
+        return { operations, path, digest, bytes };
+      });
+      await this.#write(steps);
+    }
+    return behind.length;
   }
 
   #goneIn(
@@ -330,7 +374,7 @@ export class Mirror implements AsyncDisposable {
    */
   async #vacate(path: string): Promise<void> {
     const nodes = this.#target.nodes;
-    const below = [...nodes.keys()].filter((each) => each.startsWith(`${path}/`)).toSorted();
+    const below = this.#target.below(path);
     if (this.#options.kind === "zookeeper" || below.length > vacatedMax) {
       return this.#keep(path, "was deleted in the source but has children in the target");
     }
@@ -341,7 +385,8 @@ export class Mirror implements AsyncDisposable {
     for (const [place, each] of below.entries()) {
       const { digest } = nodes.get(each) as TargetNode;
       const data = values[place]?.data ?? new Uint8Array(0);
-      steps.push(digest === undefined ? containerAt(each) : creationOf("etcd", each, data, digest));
+      if (digest === undefined) steps.push(containerAt(each));
+      else steps.push(creationOf("etcd", { path: each, data, digest, version: 0 }));
     }
     await this.#write(steps);
   }
@@ -355,7 +400,8 @@ export class Mirror implements AsyncDisposable {
     return true;
   }
 
-  #writes({ path, data, digest }: Value, made: Set<string>): readonly Step[] {
+  #writes(value: Value, made: Set<string>): readonly Step[] {
+    const { path, data, digest } = value;
     const node = this.#target.nodes.get(path);
     if (data.byteLength > dataBytesMax) {
       this.#keep(path, `is ${data.byteLength} bytes; the limit is ${dataBytesMax}`);
@@ -375,7 +421,7 @@ export class Mirror implements AsyncDisposable {
     }
     made.add(path);
     const parents = this.#parents(path, made);
-    return [...parents, creationOf(this.#options.kind, path, data, digest)];
+    return [...parents, creationOf(this.#options.kind, value)];
   }
 
   /** Returns steps that create missing ancestors as containers, which are deleted once empty. */
@@ -455,7 +501,7 @@ export class Mirror implements AsyncDisposable {
       const { data, version } = only as Extract<MultiOperation, { kind: "set" }>;
       const written =
         only.kind === "create"
-          ? await this.#meridian.create(path, data)
+          ? await this.#meridian.create(path, data, { versionStart: only.versionStart })
           : await this.#meridian.set(path, data, { version });
       return this.#target.note(path, written.stat, digest);
     }
@@ -463,6 +509,16 @@ export class Mirror implements AsyncDisposable {
     const stats = new Map(parts.map(({ path, stat }) => [path, stat]));
     for (const { path, digest } of steps) this.#target.note(path, stats.get(path), digest);
   }
+}
+
+/** The cluster that owns a target now. Its change stream may come from a mirror of that. */
+export async function homeOf(meridian: Pick<Meridian, "exists">, to: string): Promise<string> {
+  const { receipt } = await meridian.exists(to, { consistency: "strict" });
+  return receipt.position.cluster;
+}
+
+function valueOf({ path, data, version = 0 }: SourceNode): Value {
+  return { path, data, version, digest: digestOf(data) };
 }
 
 function deletionOf(path: string, { version }: TargetNode): Step {
@@ -475,13 +531,8 @@ function containerAt(path: string): Step {
   return { operations, path, digest: undefined, bytes: path.length };
 }
 
-function creationOf(
-  kind: MirrorOptions["kind"],
-  path: string,
-  data: Uint8Array,
-  digest: string,
-): Step {
-  const operations: MultiOperation[] = [{ kind: "create", path, data }];
+function creationOf(kind: MirrorOptions["kind"], { path, data, digest, version }: Value): Step {
+  const operations: MultiOperation[] = [{ kind: "create", path, data, versionStart: version }];
   // An empty node that was never set counts only as a parent, not as an etcd key.
   if (data.byteLength === 0 && kind === "etcd") operations.push({ kind: "set", path, data });
   return { operations, path, digest, bytes: path.length + data.byteLength };

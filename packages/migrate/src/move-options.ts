@@ -11,6 +11,8 @@ interface MoveChoice extends SourceOptions {
   /** See `Move`. */
   readonly acceptOpen?: boolean;
   /** See `Move`. */
+  readonly acceptLoss?: boolean;
+  /** See `Move`. */
   readonly answerMsMax?: number | undefined;
 }
 
@@ -26,11 +28,11 @@ export function moveOf(
   onRead: (count: number) => void,
 ): Move {
   const source = parseSource(address);
-  const { overwrite = false, acceptOpen, cert, answerMsMax } = choice;
+  const { overwrite = false, acceptOpen, acceptLoss, cert, answerMsMax } = choice;
   const to = path ?? usualTarget(source, meridian.region);
   if (to === "/") throw new InputError("the root cannot be a target: specify a path below it");
   const events = (signal: AbortSignal): AsyncIterable<SourceEvent> => {
     return followSystem(source, to, { ...choice, onRead }, signal);
   };
-  return { address, source, to, overwrite, acceptOpen, cert, answerMsMax, events };
+  return { address, source, to, overwrite, acceptOpen, acceptLoss, cert, answerMsMax, events };
 }

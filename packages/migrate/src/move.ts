@@ -6,6 +6,7 @@ import {
   type Snapshot,
   snapshotOf,
   type SourceEvent,
+  type SourceNode,
   startOf,
 } from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
@@ -17,9 +18,11 @@ import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
-import { named, type Omission, omissionsOf } from "./omissions.ts";
+import { named, type Omission, omissionsOf, refuseLosses } from "./omissions.ts";
+import { loginOf, refuseOpenTarget, secretsAmong } from "./open-target.ts";
+import { refusePartial } from "./partial-source.ts";
 import { encodeRecord, readRecord, type StoredRecord } from "./record.ts";
-import { lostCertificateCheck, refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
+import { refuseProtectedTarget } from "./target-guards.ts";
 
 /** A migration's source and target. */
 export interface Move {
@@ -29,8 +32,10 @@ export interface Move {
   readonly to: string;
   /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
-  /** Copies from an etcd with authentication even to a target that admits every client. */
+  /** Copies protected data even to a target that admits every client. */
   readonly acceptOpen?: boolean | undefined;
+  /** Copies even if the source has something that Meridian cannot store. */
+  readonly acceptLoss?: boolean | undefined;
   /** The file of the certificate that is shown to the source. */
   readonly cert?: string | undefined;
   /** Limits each wait for either side, and how long failures are retried. By default, nothing. */
@@ -73,6 +78,7 @@ export async function followSource(
 ): Promise<void> {
   const outage = new Outage(move.answerMsMax);
   const reportStrays = strayReporter(listener);
+  const guardSecrets = secretsGuard(meridian, move);
   let hasBegun = false;
   while (!signal.aborted) {
     let mirror: Mirror | undefined;
@@ -81,12 +87,12 @@ export async function followSource(
       // Open the mirror after the first event, so an unreadable source leaves the target untouched.
       for await (const event of mergedChanges(sourceEvents(move, signal))) {
         if (!hasBegun && event.kind === "whole") {
-          await refuseUnfitTarget(meridian, move, event);
-          const unchecked = await lostCertificateCheck(meridian, move);
-          listener.onOmissions([...omissionsOf(move.address, event), ...unchecked]);
+          await refuseUnfitMove(meridian, move, event);
+          listener.onOmissions(omissionsOf(move.address, event));
         }
         hasBegun = true;
-        mirror ??= await openMirror(meridian, move, await beginMove(meridian, move), listener);
+        await guardSecrets(nodesOf(event));
+        mirror ??= await openMirror(meridian, move, nodesOf(event), listener);
         const written = await withTarget(mirror, mirror.apply(event));
         if (event.kind === "whole" || Date.now() - touchedMs > touchMs) {
           touchedMs = Date.now();
@@ -114,14 +120,47 @@ export async function followSource(
  * gets authentication, since that is how an operator stops etcd's writers for the cutover.
  * @throws {MigrationError} CONFLICT
  */
-export async function refuseUnfitTarget(
+export async function refuseUnfitMove(
   meridian: Meridian,
   move: Move,
   snapshot: Snapshot,
 ): Promise<void> {
+  const stored = await recordFor(meridian, move);
+  refusePartial(snapshot, move.to, "nothing is copied");
   if (move.overwrite) await refuseProtectedTarget(meridian, { subtrees: [move.to] });
-  if (snapshot.hasAuthentication && (await readRecord(meridian, move.to)) === undefined)
-    await refuseOpenCopy(meridian, snapshot, move);
+  if (stored === undefined) await refuseOpenTarget(meridian, move, loginOf(snapshot, move.cert));
+  refuseLosses(omissionsOf(move.address, snapshot), move.acceptLoss);
+}
+
+/**
+ * Returns true if the target may get znodes that ACLs protect, and false if `nodes` has none.
+ * @throws {MigrationError} CONFLICT if they would be open, and no command has accepted that.
+ */
+export async function admitSecrets(
+  meridian: Meridian,
+  move: Move,
+  nodes: readonly SourceNode[],
+): Promise<boolean> {
+  const secrets = secretsAmong(nodes);
+  if (secrets === undefined) return false;
+  const stored = await readRecord(meridian, move.to);
+  if (stored?.record.acceptsOpen !== true) await refuseOpenTarget(meridian, move, secrets);
+  return true;
+}
+
+/** Returns a function that calls `admitSecrets` until the target has passed it once. */
+function secretsGuard(
+  meridian: Meridian,
+  move: Move,
+): (nodes: readonly SourceNode[]) => Promise<void> {
+  let isAdmitted = false;
+  return async (nodes) => {
+    isAdmitted ||= await admitSecrets(meridian, move, nodes);
+  };
+}
+
+function nodesOf(event: SourceEvent): readonly SourceNode[] {
+  return event.kind === "current" ? [] : event.nodes;
 }
 
 /** Returns a function that reports the target's nodes that the source lacks, each once. */
@@ -163,26 +202,45 @@ class Outage {
 }
 
 /** Takes over the migration record, creating it if needed. */
-async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> {
+async function beginMove(
+  meridian: Meridian,
+  move: Move,
+  nodes: readonly SourceNode[],
+): Promise<StoredRecord> {
   const { address, to } = move;
   const stored = await recordFor(meridian, move);
+  const choice = move.acceptOpen === true ? ({ acceptsOpen: true } as const) : {};
   if (stored === undefined) {
-    const fresh = { format: 1, source: address, token: "", others: [], currentMs: 0 } as const;
+    await createTarget(meridian, move, nodes);
+    const progress = { token: "", others: [], currentMs: 0 };
+    const fresh = { format: 1, source: address, ...progress, ...choice } as const;
     const { stat } = await meridian.create(migrationRecordPath(to), encodeRecord(fresh), {
       parents: true,
     });
     return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   }
-  const { record, version } = stored;
+  const { version } = stored;
+  const record = { ...stored.record, ...choice };
   try {
     // Bumping the version fences any other command that is running this migration.
     const { stat } = await meridian.set(migrationRecordPath(to), encodeRecord(record), { version });
-    return { ...stored, version: stat.version };
+    return { ...stored, record, version: stat.version };
   } catch (error) {
     // The other command has written the record in the meantime.
-    if (hasCode(error, "BAD_VERSION")) return await beginMove(meridian, move);
+    if (hasCode(error, "BAD_VERSION")) return await beginMove(meridian, move, nodes);
     throw error;
   }
+}
+
+/** Creates a missing target as ZooKeeper has it. Setting its data later would count a version. */
+async function createTarget(
+  meridian: Meridian,
+  { source, to }: Move,
+  nodes: readonly SourceNode[],
+): Promise<void> {
+  const root = source.kind === "zookeeper" ? nodes.find(({ path }) => path === to) : undefined;
+  if (root === undefined || (await meridian.exists(to, { consistency: "strict" })).exists) return;
+  await meridian.create(to, root.data, { parents: true, versionStart: root.version });
 }
 
 /**
@@ -213,10 +271,12 @@ function conflict(message: string): MigrationError {
 
 async function openMirror(
   meridian: Meridian,
-  { source, to, overwrite, answerMsMax }: Move,
-  stored: StoredRecord,
+  move: Move,
+  nodes: readonly SourceNode[],
   { onKept }: MoveListener,
 ): Promise<Mirror> {
+  const { source, to, overwrite, answerMsMax } = move;
+  const stored = await beginMove(meridian, move, nodes);
   const start = startOf(source, to);
   const kind = source.kind === "zookeeper" ? source.kind : "etcd";
   const options = { to, kind, start, overwrite, nowMs: () => Date.now(), onKept } as const;

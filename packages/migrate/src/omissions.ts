@@ -4,6 +4,7 @@ import { counted } from "@meridian/input";
 import { sequenceStartLimit } from "@meridian/tree";
 
 import { doubtsAbout } from "./access-doubts.ts";
+import { MigrationError } from "./migration-error.ts";
 
 /** Something that a source has, or may have, and that Meridian does not get. */
 export interface Omission {
@@ -11,7 +12,6 @@ export interface Omission {
     | "ephemeral"
     | "flags"
     | "users"
-    | "certificates"
     | "containers"
     | "hidden"
     | "counters"
@@ -28,6 +28,7 @@ interface Flagged {
   readonly flaggedCount: number;
 }
 
+const lossKinds: readonly Omission["kind"][] = ["flags", "counters", "names"];
 /** Maximum number of nodes listed in a message. */
 const namedMax = 5;
 /** Maximum length of a path in a message. */
@@ -62,6 +63,17 @@ export function omissionsOf(address: string, snapshot: Snapshot): readonly Omiss
     ...lostCounters(nodes),
     ...doubtfulLists(nodes),
   ];
+}
+
+/**
+ * Guards what a source is known to have, and no client can create again.
+ * @throws {MigrationError} CONFLICT if a copy would lose any of it, unless that is accepted.
+ */
+export function refuseLosses(omissions: readonly Omission[], acceptLoss: boolean = false): void {
+  const lost = omissions.filter(({ kind }) => lossKinds.includes(kind));
+  if (acceptLoss || lost.length === 0) return;
+  const causes = lost.map(({ message }) => message).join("; ");
+  throw new MigrationError("CONFLICT", `${causes}; to copy the rest, add --accept-loss`);
 }
 
 /** Whether a znode's sequence counter is too large to copy. ZooKeeper shows it as negative then. */

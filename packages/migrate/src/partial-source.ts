@@ -3,9 +3,9 @@ import type { Snapshot } from "@meridian/connectors";
 import { MigrationError } from "./migration-error.ts";
 
 /**
- * Guards a step that treats nodes missing from a snapshot as deleted. A wrong prefix, a wiped
- * server and missing permissions all look like an empty source. `outcome` describes the skipped
- * work in the error message.
+ * Guards a step that takes a snapshot for all of the source. A wrong prefix, a wiped server and
+ * missing permissions all look like an empty source. `outcome` describes the skipped work in the
+ * error message.
  * @throws {MigrationError} CONFLICT if the snapshot is empty, or may be incomplete.
  */
 export function refusePartial({ nodes, incomplete }: Snapshot, to: string, outcome: string): void {

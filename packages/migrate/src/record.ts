@@ -24,6 +24,8 @@ export interface MoveRecord {
   readonly shared?: readonly string[];
   /** When the copy was last known to be up to date. Milliseconds since 1970. */
   readonly currentMs: number;
+  /** Whether an operator has accepted that the target is open. */
+  readonly acceptsOpen?: true;
   /** Time of the cutover, in milliseconds since 1970. */
   readonly cutOverMs?: number;
 }

@@ -10,12 +10,10 @@ import {
   validatePath,
 } from "@meridian/tree";
 
-import { type Move, readSource, recordFor, refuseUnfitTarget } from "./move.ts";
+import { admitSecrets, type Move, readSource, recordFor, refuseUnfitMove } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";
-import { refusePartial } from "./partial-source.ts";
 import { recordNameRefusal } from "./record.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
-import { lostCertificateCheck } from "./target-guards.ts";
 
 /** A node that cannot be copied, and why. */
 export interface RejectedNode {
@@ -80,10 +78,7 @@ export async function survey(
     ofSessions: nodes.length - lasting.length,
     withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
     misfits: [...obstacles, ...misfits],
-    omissions: [
-      ...omissionsOf(move.address, snapshot),
-      ...(await lostCertificateCheck(meridian, move)),
-    ],
+    omissions: omissionsOf(move.address, snapshot),
     growth: isBackend ? { nodes: 0, bytes: 0 } : await growthOf(meridian, move, lasting, target),
     pauseMs: Math.round(pauseMs),
   };
@@ -124,8 +119,8 @@ async function obstaclesTo(
   try {
     const stored = await recordFor(meridian, move);
     await tryRecordWrite(meridian, migrationRecordPath(move.to), stored !== undefined);
-    await refuseUnfitTarget(meridian, move, snapshot);
-    refusePartial(snapshot, move.to, "a cutover would be refused");
+    await refuseUnfitMove(meridian, move, snapshot);
+    await admitSecrets(meridian, move, snapshot.nodes);
     return [];
   } catch (error) {
     if (!obstacleCodes.some((code) => hasCode(error, code))) throw error;

@@ -100,6 +100,12 @@ export class TargetCopy implements AsyncDisposable {
     return this.#children.get(path) ?? 0;
   }
 
+  /** The paths of a node's descendants, parents first. */
+  below(path: string): readonly string[] {
+    if (this.childrenOf(path) === 0) return [];
+    return [...this.nodes.keys()].filter((each) => each.startsWith(`${path}/`)).toSorted();
+  }
+
   /** Records a write by the migration itself. An undefined `stat` means a deletion. */
   note(path: string, stat: Stat | undefined, digest: string | undefined): void {
     if (stat === undefined) this.#remove(path);

@@ -1,9 +1,7 @@
 import type { KnownStore } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
-import type { Snapshot } from "@meridian/connectors";
-import { hasCode, InputError } from "@meridian/input";
+import { InputError } from "@meridian/input";
 import {
-  accountsName,
   isPrivate,
   isWithin,
   joinPath,
@@ -16,59 +14,8 @@ import {
 } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
-import type { Omission } from "./omissions.ts";
 import { isSameStore, visibleStores } from "./restore/stores.ts";
 import { tableOf } from "./restore/zones.ts";
-
-/**
- * Guards the data of an etcd with authentication, whose users no copy can read.
- * @throws {MigrationError} CONFLICT unless the target is known to admit only some clients too.
- */
-export async function refuseOpenCopy(
-  meridian: Meridian,
-  { hasAuthentication }: Snapshot,
-  { to, acceptOpen }: Copy,
-): Promise<void> {
-  if (hasAuthentication !== true || acceptOpen === true) return;
-  const store = await storeAround(meridian, to);
-  if (asksForCertificates(store)) return;
-  const hasUsers = await hasAuthenticationAt(meridian, store?.root ?? to);
-  if (hasUsers === true) return;
-  const state = hasUsers === false ? "would be open" : "may be open (you may not read its users)";
-  throw new MigrationError(
-    "CONFLICT",
-    `the source has authentication, but a copy lacks its users, so ${to} ${state}: ` +
-      "run `etcdctl auth enable` at its door first, copy to a private store, or add --accept-open",
-  );
-}
-
-/** The target of a copy, and how its source is read. */
-interface Copy {
-  readonly to: string;
-  readonly acceptOpen?: boolean | undefined;
-  /** The file of the certificate that is shown to the source. */
-  readonly cert?: string | undefined;
-}
-
-/**
- * Warns if the source may be closed by client certificates, and the target is not. It is no
- * refusal, because a source does not say whether it needs the certificate.
- */
-export async function lostCertificateCheck(
-  meridian: Meridian,
-  { to, acceptOpen, cert }: Copy,
-): Promise<readonly Omission[]> {
-  if (cert === undefined || acceptOpen === true) return [];
-  if (asksForCertificates(await storeAround(meridian, to))) return [];
-  const message =
-    `warning: the source is read with a client certificate, but ${to} may be open to every ` +
-    "client: copy to a private store (`meridian store set NAME --allow`), or add access rules";
-  return [{ kind: "certificates", message }];
-}
-
-function asksForCertificates(store: StoreRecord | undefined): boolean {
-  return store !== undefined && isPrivate(store) && store.noClientCerts !== true;
-}
 
 /** What a step overwrites or deletes: single znodes, and anything in whole subtrees. */
 interface Reach {
@@ -193,22 +140,6 @@ function admitsNoMore(present: StoreRecord, old: StoreRecord): boolean {
   if (!isPrivate(present) || !isPrivate(old)) return false;
   if (present.ownTls === true) return old.ownTls === true && present.name === old.name;
   return old.ownTls !== true && (present.allow ?? []).every((it) => old.allow?.includes(it));
-}
-
-async function storeAround(meridian: Meridian, path: string): Promise<StoreRecord | undefined> {
-  return (await visibleStores(meridian))?.find(({ root }) => isWithin(path, root));
-}
-
-/** Whether the etcd door at a root asks for a login; undefined if the caller may not know. */
-async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
-  try {
-    const { text } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
-    return isAuthenticating(text);
-  } catch (error) {
-    if (hasCode(error, "NO_NODE")) return false;
-    if (hasCode(error, "PERMISSION_DENIED")) return undefined;
-    throw error;
-  }
 }
 
 /** Whether the text of an etcd store's accounts has authentication turned on. */

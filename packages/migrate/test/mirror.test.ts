@@ -1,37 +1,13 @@
-import { connect, type Meridian, systemRuntime } from "@meridian/client";
+import type { Meridian } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
-import { Scene } from "@meridian/replica/harness";
 import { migrationRecordPath } from "@meridian/tree";
 import { expect, test, vi } from "vitest";
 
 import { Mirror } from "../src/mirror.ts";
 import { encodeRecord, readRecord } from "../src/record.ts";
+import { region } from "./support/region.ts";
 
-const plan = { cluster: "us-west", voters: 1 };
 const to = "/regions/us-west/copy";
-
-/** A region within this process, on virtual time. */
-async function region() {
-  const scene = new Scene(1, [plan]);
-  const group = await scene.group(plan);
-  await group.led();
-  scene.join("client");
-  const { clock } = scene;
-  const meridian = await clock.settled(
-    connect({
-      endpoints: group.names,
-      region: plan.cluster,
-      openChannel: (address) => scene.network.openChannel("client", address),
-      runtime: {
-        ...systemRuntime,
-        nowMs: () => clock.nowMs(),
-        random: scene.random,
-        after: (ms, run) => clock.after(ms, run),
-      },
-    }),
-  );
-  return { meridian, settled: <T>(promise: Promise<T>) => clock.settled(promise) };
-}
 
 /** Resumes a migration, or starts it if it has no record. */
 async function open(
@@ -234,4 +210,26 @@ test("a source's znode with the record's name is reported, and the rest is copie
   await settled(mirror.apply({ kind: "changes", nodes: [], gone: [migrationRecordPath(to)] }));
   expect(mirror.kept.size).toBe(0);
   expect((await settled(readRecord(meridian, to)))?.record.source).toBe("old");
+});
+
+test("a copy has the source's versions, also after skipped writes and a recreation", async () => {
+  const { meridian, settled } = await region();
+  const mirror = await settled(open(meridian, "zookeeper"));
+  const copy = async (kind: "whole" | "changes", state: Record<string, [string, number]>) => {
+    const nodes = Object.entries(state).map(([path, [text, version]]) => {
+      return { path: to + path, data: Buffer.from(text), version };
+    });
+    const written = await settled(mirror.apply({ kind, nodes, gone: [] } as SourceEvent));
+    for (const { path, data, version } of nodes) {
+      const { text, stat } = await settled(meridian.get(path));
+      expect([path, text, stat.version]).toEqual([path, data.toString(), version]);
+    }
+    return written;
+  };
+  await copy("whole", { "": ["", 0], "/epoch": ["7", 6], "/t": ["", 3], "/t/state": ["a", 40] });
+  await copy("changes", { "/epoch": ["257", 256] });
+  expect(await copy("changes", { "/t/state": ["a", 42] })).toBe(1);
+  const recreated: Record<string, [string, number]> = { "/t": ["", 0], "/t/state": ["b", 1] };
+  await copy("changes", recreated);
+  expect(await copy("whole", { "": ["", 0], "/epoch": ["257", 256], ...recreated })).toBe(0);
 });

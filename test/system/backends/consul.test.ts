@@ -29,7 +29,10 @@ test("what Consul hides is not taken for deleted", async (context) => {
   await using cluster = await Cluster.start(scratch, 1);
   const [source, to] = [`consul://${address}/app/`, "/regions/local/copy"];
   for (const key of ["app/open", "app/secret"]) await callConsul(address, "PUT", `kv/${key}`, "1");
-  expect((await cluster.run(["import", source, to, "--auth", masterToken])).code).toBe(0);
+  const copy = ["import", source, to, "--auth", masterToken];
+  const open = await cluster.run(copy);
+  expect(open).toMatchObject({ code: 5, stderr: expect.stringContaining("would be open") });
+  expect((await cluster.run([...copy, "--accept-open"])).code).toBe(0);
 
   const denied = await cluster.run(["import", source, to, "--delete"]);
   expect(denied.stderr).toContain("pass a token with --auth");
@@ -215,7 +218,7 @@ test("a move names the keys with flags, and its source is not imported again", a
     expect(refused).toMatchObject({ code: 5, stderr: expect.stringContaining(record) });
   }
   await (await cluster.client()).delete(record);
-  const { code, stderr } = await cluster.run(["import", address, root]);
+  const { code, stderr } = await cluster.run(["import", address, root, "--accept-loss"]);
   expect([code, stderr]).toEqual([
     0,
     expect.stringContaining(`${told}meridian: Consul before 1.11`),

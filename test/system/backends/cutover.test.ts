@@ -64,7 +64,6 @@ test("a lease stops a cutover until it is abandoned, and is fenced then", async 
   );
   const over = await region.json("migrate", "cutover", source, ...atOnce, "--abandon-sessions");
   expect(over).toMatchObject({ nodes: 2, abandoned: 1, doors: [region.door] });
-  expect(over).not.toHaveProperty("notRaised");
   const omissions = [
     { kind: "ephemeral", paths: ["/regions/local/etcd/app/lock"] },
     { kind: "users" },
@@ -164,7 +163,7 @@ test("a cutover to a store whose nodes are silent does not blame its name", asyn
   expect(await errorOf()).toMatchObject({ error: { message, state: "not-cut-over" } });
 });
 
-test("without the role admin a cutover succeeds, and says what it left undone", async (context) => {
+test("without the role admin a cutover is refused before its first write", async (context) => {
   context.skip(!hasEtcd, "needs etcd: apt-get install etcd-server");
   await using scratch = new Scratch("cutover-client");
   const { source } = await usedEtcd(scratch);
@@ -189,10 +188,14 @@ test("without the role admin a cutover succeeds, and says what it left undone", 
   const place = ["--endpoints", cluster.nodes[0]?.address ?? "", "--region", "local"];
   await meridian(["context", "add", "app", ...place, ...shown], { environment });
   const args = ["migrate", "cutover", source, ...atOnce, "--abandon-sessions"];
-  const over = await meridian(args, { environment });
+  const refusal = expect.stringMatching(/admin, or add --accept-lower-revisions/);
+  expect(await meridian(args, { environment })).toMatchObject({ code: 6, stderr: refusal });
+  expect(await meridian(["get", "/regions/local/etcd"], { environment })).toMatchObject({
+    code: 4,
+  });
+  const over = await meridian([...args, "--accept-lower-revisions"], { environment });
   expect(over).toMatchObject({ code: 0, stdout: expect.stringContaining("has all 2 znodes") });
   expect(over.stderr).toContain("users and roles are not moved");
-  expect(over.stderr).toMatch(/doors may report revisions below the source's \d+: .*admin/);
 });
 
 test("a cutover waits for a session, and kazoo goes on above its zxid", async (context) => {

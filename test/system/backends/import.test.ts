@@ -66,7 +66,7 @@ test("after each import, sequential names go on as in ZooKeeper", async (context
   const kazoo = (step: string, address: string): string =>
     execFileSync(python, [script, step, address], { encoding: "utf8" });
   // The first import creates the parents, and the second finds them.
-  for (const flags of [[], ["--delete"]]) {
+  for (const flags of [[], ["--overwrite", "--delete"]]) {
     kazoo("use", server.address);
     const copy = ["import", `zookeeper://${server.address}`, "/regions/local", ...flags];
     const { code, stderr } = await cluster.run(copy);
@@ -94,12 +94,17 @@ test("an import names first what it overwrites, deletes and leaves out", async (
   const plan = await run("migrate", "plan");
   expect(plan.stdout).toMatch(/%migration +it has the name of the migration's record/);
   expect(plan.stderr).toContain(`are left out; see 1 znode: ${to}/%!x`);
-  const first = await run("import", "--delete");
+  const flags = ["--delete", "--overwrite", "--accept-loss"];
+  for (const flag of flags.slice(1)) {
+    const refused = await run("import", ...flags.filter((it) => it !== flag));
+    expect(refused).toMatchObject({ code: 5, stderr: expect.stringContaining(`add ${flag}`) });
+  }
+  const first = await run("import", ...flags);
   expect(first.code).toBe(0);
   expect(first.stderr).toContain(`are left out; see 1 znode: ${to}/%!x`);
   expect(first.stderr).toContain(`overwriting 1 znode: ${to}/emptied\n`);
   expect(first.stderr).toContain(`deleting 1 znode: ${to}/extra,`);
-  const second = await run("import", "--delete");
+  const second = await run("import", "--delete", "--accept-loss");
   expect([second.code, second.stderr]).toEqual([0, expect.not.stringMatching(/overwr|deleting/)]);
   const verified = await run("migrate", "verify");
   expect([verified.code, verified.stderr]).toEqual([5, expect.stringContaining("is no record")]);

@@ -110,7 +110,7 @@ test("ZooKeeper goes over with its data, lists and numbers", async (context) => 
   await until("writes", 30_000, () => told.includes("100\n") || undefined);
   const auth = ["--auth", "digest:ann:secret"];
   const target = "/regions/local/app";
-  await using follower = start("migrate", "follow", source, target, ...auth);
+  await using follower = start("migrate", "follow", source, target, ...auth, "--accept-open");
   await until("the copy", 30_000, async () => {
     const { stdout } = await run("migrate", "verify", source, target, ...auth);
     return stdout.includes("znodes match") || undefined;

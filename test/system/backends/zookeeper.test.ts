@@ -31,10 +31,10 @@ test("an ACL that ZooKeeper masks is not copied", async () => {
   await using cluster = await Cluster.start(scratch, 1);
   const source = `zookeeper://${server.address}/app`;
   const reason = expect.stringContaining("has an ACL that ZooKeeper hides");
-  const plan = await cluster.run(["migrate", "plan", source, "-o", "json"]);
+  const plan = await cluster.run(["migrate", "plan", source, "--accept-open", "-o", "json"]);
   const misfits = [{ path: "/regions/local/app/owned", reason }];
   expect(JSON.parse(plan.stdout)).toMatchObject({ misfits });
-  const cutover = ["migrate", "cutover", source, "--yes", "--quiet", "100ms"];
+  const cutover = ["migrate", "cutover", source, "--yes", "--quiet", "100ms", "--accept-open"];
   for (const command of [["import", source], cutover]) {
     expect(await cluster.run(command)).toMatchObject({ code: 5, stderr: reason });
   }

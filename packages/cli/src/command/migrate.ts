@@ -5,7 +5,7 @@ import type { CutoverOptions } from "../migrate/cutover.ts";
 import type { FollowOptions } from "../migrate/follow.ts";
 import type { targetOf } from "../migrate/store-root.ts";
 import { dataCommand } from "./data-command.ts";
-import { acceptOpenFlag, duration, sourceOptions } from "./options.ts";
+import { acceptLossFlag, acceptOpenFlag, duration, sourceOptions } from "./options.ts";
 
 const target: typeof targetOf = async (...given) =>
   await (await import("../migrate/store-root.ts")).targetOf(...given);
@@ -31,6 +31,7 @@ are unaffected until then. To cancel a migration, delete the copy.`,
     "migrate plan etcd://10.0.0.8:2379 --region us-west -o json",
   ])
     .option(...acceptOpenFlag)
+    .option(...acceptLossFlag)
     .action(async (source: string, path: string | undefined, options: FollowOptions) => {
       const { plan } = await import("../migrate/plan.ts");
       process.exitCode = await plan(source, await target(source, path, options), options);
@@ -41,6 +42,7 @@ are unaffected until then. To cancel a migration, delete the copy.`,
   ])
     .option(...overwriteFlag)
     .option(...acceptOpenFlag)
+    .option(...acceptLossFlag)
     .addHelpText(
       "after",
       `
@@ -76,6 +78,8 @@ function addCutover(migrate: Command): void {
   ])
     .option(...overwriteFlag)
     .option(...acceptOpenFlag)
+    .option(...acceptLossFlag)
+    .option("--accept-lower-revisions", "proceed without the role admin; fencing tokens may fall")
     .option("--yes", "confirm that all writers to the source have stopped; do not prompt")
     .option("--quiet <time>", "how long the source must be free of writes", duration(0), 3_000)
     .option(

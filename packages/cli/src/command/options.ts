@@ -97,7 +97,13 @@ export function sourceOptions(command: Command): Command {
 /** The flag of the commands that begin a copy. */
 export const acceptOpenFlag: readonly [string, string] = [
   "--accept-open",
-  "copy from an etcd with authentication even if the target admits every client",
+  "copy protected data even if the target admits every client",
+];
+
+/** The flag of the commands that copy from another system. */
+export const acceptLossFlag: readonly [string, string] = [
+  "--accept-loss",
+  "copy without Consul's flags, reserved names, and sequence counters from 2^30 on",
 ];
 
 /** Adds the options that select the platform and the caller's region. */

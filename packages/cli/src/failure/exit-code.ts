@@ -81,6 +81,7 @@ const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode
     CONFLICT: exitCodes.conflict,
     REGION_UNAVAILABLE: exitCodes.unavailable,
     DEADLINE: exitCodes.unavailable,
+    PERMISSION_DENIED: exitCodes.denied,
     TAKEN_OVER: exitCodes.conflict,
     INTERRUPTED: exitCodes.failure,
   } satisfies Record<MigrationErrorCode, ExitCode>,

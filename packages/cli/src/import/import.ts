@@ -68,7 +68,7 @@ export async function importData(
 function onUnchecked(paths: readonly string[]): void {
   note(
     `warning: no read access to ${paths.join(", ")}: if this source was already migrated there, ` +
-      "the import overwrites newer values",
+      "the import brings back the znodes that were deleted since",
   );
 }
 

@@ -4,7 +4,7 @@ import type { FleetStatus } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
 import type { FleetAccess } from "@meridian/fleet";
-import { counted } from "@meridian/input";
+import { counted, hasCode } from "@meridian/input";
 import {
   Cutover,
   cutOverBackend,
@@ -36,6 +36,8 @@ export interface CutoverOptions extends DataOptions, SourceOptions {
   readonly yes?: true;
   /** Proceeds even if leases or sessions in the source still own nodes. */
   readonly abandonSessions?: true;
+  /** Proceeds even if the caller may not raise the doors' revisions above the source's. */
+  readonly acceptLowerRevisions?: true;
   /** How long the source must stay unchanged, in milliseconds. */
   readonly quiet: number;
 }
@@ -63,23 +65,21 @@ export async function cutover(
   let state: CutoverState = "not-cut-over";
   const onState = (next: CutoverState): void => void (state = next);
   const steps = { ...stepsOf(address, options, line, stop.signal), onState };
-  /**
-   * The reason that the doors' revisions and zxids could not be raised above the source's, if any.
-   */
-  let notRaised: string | undefined;
   const work = async (meridian: Meridian, path: string | undefined, access: FleetAccess) => {
     const backend = await backendOf(meridian, { address, path }, access);
     const choice = { ...options, answerMsMax: options.timeout };
     const move = moveOf(meridian, address, backend?.root ?? path, choice, line.showRead);
     const raise = async (cluster: string, above: number): Promise<void> => {
-      const reason = await raiseRevisions(accessTo(options), cluster, above, options.timeout);
-      notRaised = reason && `doors may report revisions below the source's ${above}: ${reason}`;
+      try {
+        await raiseRevisions(accessTo(options), cluster, above, options.timeout);
+      } catch (error) {
+        if (!options.acceptLowerRevisions || !hasCode(error, "PERMISSION_DENIED")) throw error;
+      }
     };
     const done = await (backend === undefined
       ? new Cutover(meridian, move, { ...steps, raiseRevisions: raise }).run()
       : cutOverBackend(meridian, move, backend, { ...steps, access: accessTo(options) }));
     line.clear();
-    if (notRaised !== undefined) note(`${notRaised}; do not use them as fencing tokens`);
     if (done.abandoned > 0) {
       note(
         `abandoned ${counted(done.abandoned, "znode")} owned by leases or sessions at ${address}`,
@@ -90,7 +90,7 @@ export async function cutover(
       note(`the doors could not be listed: ${failureOf(error).message}`);
       return undefined;
     });
-    return { from: address, to: move.to, ...done, doors, notRaised };
+    return { from: address, to: move.to, ...done, doors };
   };
   const result = await withTarget(address, given, options, work).catch((error: unknown) => {
     throw withState(error, state, address);

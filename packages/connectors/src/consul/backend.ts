@@ -134,6 +134,10 @@ class ConsulLink implements BackendConnection {
     return found && { note: decodeNote(valueOf(found), notePlace), revision: found.ModifyIndex };
   }
 
+  async hasAuthentication(): Promise<boolean> {
+    return (this.#hasAcls ??= await this.#connection.hasAcls());
+  }
+
   async claim(note: BackendNote): Promise<number> {
     await this.#transact([], note).catch(naming(this.#paths.notePlace));
     this.#isClaimed = true;
@@ -197,7 +201,7 @@ class ConsulLink implements BackendConnection {
    * omits keys that the token may not read, whereas reading such a key fails.
    */
   async confirmGone(paths: readonly string[]): Promise<void> {
-    if (paths.length === 0 || !(this.#hasAcls ??= await this.#connection.hasAcls())) return;
+    if (paths.length === 0 || !(await this.hasAuthentication())) return;
     const keys = paths.flatMap((path) => this.#paths.at(path) ?? []);
     const key = await deniedOf(this.#connection, keys);
     if (key === undefined) return;

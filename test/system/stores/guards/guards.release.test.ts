@@ -1,5 +1,5 @@
 /** The guards of stores against the last release, a real etcd, and a region without doors. */
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
 
@@ -106,10 +106,12 @@ describe.for(etcdReleases)("a copy from $name", ({ program, isThere, remedy }) =
     context.onTestFinished(() => void vi.unstubAllEnvs());
     const address = await startEtcd(scratch, { program, settings });
     const tls = [`--cacert=${authority}`, `--cert=${certificate}`, `--key=${key}`];
+    const ctl = ["--endpoints", `https://${address}`, ...tls];
+    execFileSync("etcdctl", [...ctl, "put", "/key", "secret"]);
     const copy = () => platform.command("import", `etcd://${address}`, "/global/copy", ...tls);
-    expect(await copy()).toMatchObject({ code: 0 });
+    expect((await copy()).stderr).toContain("is read with a client certificate");
     await enableAuthentication(`https://${address}`, ...tls);
-    expect((await copy()).stderr).toContain("/global/copy would be open");
+    expect((await copy()).stderr).toContain("the source has authentication");
   });
 });
 

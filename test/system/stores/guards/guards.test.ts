@@ -185,25 +185,20 @@ test("a clone from a backup is private if its source has become private since", 
   await must(`${clone} --allow-all --dry-run`);
 });
 
-test("a copy that needs a client certificate warns of an open target", async () => {
+test("a copy that needs a client certificate is refused at an open target", async () => {
   const door = await doorOf(`store create certified --protocol etcd --allow ann ${ports[0]}`);
   await must("put /stores/certified/key value");
   await must(`store create copied --protocol etcd ${ports[1]}`);
   const { authority, certificate, key } = filesIn(join(scratch.path, "shop"), "ann");
   const flags = `etcd://${door} --cacert ${authority} --cert ${certificate} --key ${key}`;
-  const copy = async (line: string) => {
-    const { code, stdout, stderr } = await command(`${line} ${flags} --store copied`);
-    expect(code, `meridian ${line}: ${stderr}`).toBe(0);
-    return stdout + stderr;
-  };
-  const warning = "the source is read with a client certificate";
-  expect(await copy("migrate plan")).toContain(warning);
-  expect(await copy("import")).toContain(warning);
-  expect(await copy("import --accept-open")).not.toContain(warning);
+  const copy = (line: string) => command(`${line} ${flags} --store copied`);
+  const refusal = expect.stringContaining("the source is read with a client certificate");
+  expect(await copy("migrate plan")).toMatchObject({ code: 8, stdout: refusal });
+  for (const line of ["import", "migrate cutover --yes --quiet 0"])
+    expect(await copy(line), `meridian ${line}`).toMatchObject({ code: 5, stderr: refusal });
+  expect(await copy("import --accept-open")).toMatchObject({ code: 0 });
   await must("store set copied --allow web");
-  expect(await copy("import")).not.toContain(warning);
-  await must("store set copied --allow-all");
-  expect(await copy("migrate cutover --yes --quiet 0 --overwrite")).toContain(warning);
+  expect(await copy("import")).toMatchObject({ code: 0 });
   for (const name of ["certified", "copied"]) await must(`store rm ${name} --delete-data --yes`);
 });
 
@@ -249,6 +244,6 @@ test("a copy to a path above a protected store does not overwrite it", async () 
   await must("put /stores/origin/below/key new");
   await must("put /stores/origin/beside copied");
   await must("put /teams/beside own");
-  await must(`import ${source} /teams`);
+  await must(`import ${source} /teams --overwrite`);
   expect(await must("get /teams/beside")).toMatch(/^copied/);
 });
