@@ -317,5 +317,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Other machines reach {{ $labels.node }} without certificates"
-          description: "Set `tls` in its configuration, or `tls: off` to confirm it."
+          description: "Remove `plain: accept` from its configuration, once all clients use TLS."
           runbook_url: docs/operating/adding-tls.md#adding-tls

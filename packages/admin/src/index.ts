@@ -47,6 +47,7 @@ export {
 } from "./health/finding.ts";
 export { fleetHealth, type FleetHealth } from "./health/fleet-health.ts";
 export type { NodeHealth } from "./health/node-health.ts";
+export type { Opening } from "./health/open-nodes.ts";
 export { ownHealth, ownMirrors } from "./health/own-health.ts";
 export { comparedToPrevious, previousRelease } from "./health/releases.ts";
 export type { ZoneHealth } from "./health/zone-health.ts";

@@ -65,3 +65,40 @@ test("a placeholder is refused for an edge, which never has data that excuses it
   expect(await refused(fleetWith(`sets: { eu: { ${traces} } }`))).toEqual([]);
   expect(await refused(fleetWith(traces))).toEqual(["6 traces.endpoint"]);
 });
+
+const nodeRule = '{ dns: "{name}.svc", identity: "meridian://shop/eu/node/{name}" }';
+const mapping = (identity: string): string =>
+  `tls: { identities: [${nodeRule}, { commonName: web, identity: "${identity}" }] }`;
+const limit = (caller: string): string => `limits: { callers: { "${caller}": { streamsMax: 1 } } }`;
+
+test.for([
+  ['tokens: { secrets: /a, admins: ["group:ops-*"] }', "* is no wildcard"],
+  ['tokens: { secrets: /a, admins: ["user:ann, user:bob"] }', "names several identities"],
+  [limit("meridian://shop/any/client/*"), "* is no wildcard"],
+  [limit("meridian://shp/any/client/web"), "this platform is shop"],
+  [limit("meridian://shop/asia/client/web"), "there is no region asia"],
+  [limit("ip:10.0.0.0/8"), "a network is not matched"],
+  [mapping("meridian://shp/any/client/web"), "nodes of shop refuse the callers of shp"],
+  [mapping("meridian://shop/asia/client/web"), "there is no region asia"],
+  ['addressFrom: { apax: "{node}.internal:7400" }', "did you mean apac?"],
+] as const)("%s matches nothing, and is refused", async ([line, cause]) => {
+  await expect(checkFleet("fleet.yaml", fleetWith(line))).rejects.toThrow(cause);
+  expect(await refused(fleetWith(line))).toEqual([expect.stringMatching(/^6 /)]);
+  expect(() => startingConfig(parseFleet("fleet.yaml", fleetWith(line)), "eu-1")).toThrow(cause);
+});
+
+test("names that can match pass, also a region that has only callers", async () => {
+  const office = 'addressFrom: { office: "{node}.internal:7400", "{region}": "{node}:7400" }';
+  const web = "meridian://shop/apac/client/web";
+  expect(await refused(fleetWith(office, limit(web), mapping(web)))).toEqual([]);
+});
+
+test("a node in plain text does not trade its private address for every interface", () => {
+  const fallbackOf = (settings: string) =>
+    startingConfig(parseFleet("f", fleetWith(`nodes: { eu-1: { ${settings} } }`)), "eu-1")
+      .listenFallback;
+  expect(fallbackOf('address: "10.0.0.1:7400", certificates: off')).toBeUndefined();
+  expect(fallbackOf('address: "[fd00::1]:7400", tls: off')).toBeUndefined();
+  expect(fallbackOf('address: "10.0.0.1:7400"')).toBe("0.0.0.0:7400");
+  expect(fallbackOf('address: "203.0.113.7:7400", certificates: off')).toBe("0.0.0.0:7400");
+});

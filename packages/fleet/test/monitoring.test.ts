@@ -7,7 +7,7 @@ import { rendered, type Rendering, scrapePlanOf } from "../src/deployment.ts";
 import { parseFleet } from "../src/file.ts";
 
 const head = 'platform: shop\naddress: "{node}.{set}:7400"\nregions: { eu: { voters: 2 } }\n';
-const open = 'metrics: "0.0.0.0:9400"\n';
+const open = 'metrics: { listen: "0.0.0.0:9400", certificates: off }\n';
 const secure = 'metrics: { listen: "0.0.0.0:9400", certificates: required }\n';
 
 const planOf = (more: string) => scrapePlanOf(parseFleet("fleet.yaml", head + more));
@@ -36,6 +36,12 @@ test("Compose and Kubernetes give a node the host and the port that are scraped"
     services: { "eu-2": { networks: { default: { aliases: ["eu-2.eu"] } } } },
   });
   expect(filesOf("kubernetes", open)["kubernetes/eu.yaml"]).toMatch(/name: metrics\s+port: 9400/);
+});
+
+test("with TLS, a port beyond loopback is scraped with a certificate by default", () => {
+  const usual = 'metrics: "0.0.0.0:9400"\n';
+  expect(planOf(usual).jobs).toMatchObject([{ scheme: "https", tls_config: {} }]);
+  expect(planOf(`${usual}certificates: off`).jobs[0]).not.toHaveProperty("scheme");
 });
 
 test("only the ports that require a certificate are scraped with one", () => {

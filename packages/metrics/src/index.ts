@@ -7,7 +7,7 @@ export { StoreAlarmWatch } from "./events/store-alarm-watch.ts";
 export { StoreWatch } from "./events/store-watch.ts";
 export { expose, type Family } from "./family.ts";
 export { GrowthHistory, type GrowthSample } from "./growth/growth-history.ts";
-export { type MetricsServer, serveMetrics } from "./metrics-server.ts";
+export { type MetricsServer, type Observed, serveMetrics } from "./metrics-server.ts";
 export { NodeTraces } from "./traces/node-traces.ts";
 export { planTraces, type TraceSettings } from "./traces/trace-plan.ts";
 export { nodeFamilies, type NodeStatus, type ProcessFacts } from "./node-families.ts";

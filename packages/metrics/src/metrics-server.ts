@@ -10,6 +10,11 @@ export interface Observed {
   readiness(): Promise<Readiness> | Readiness;
   /** Creates the listener for a TLS port. Defaults to plaintext. */
   readonly acceptor?: ((onSocket: (socket: Socket) => void) => Acceptor) | undefined;
+  /**
+   * Whether a caller may read the metrics, or with `isProbe` the problems, which name stores and
+   * zones. Defaults to every caller.
+   */
+  readonly admits?: ((socket: Socket, isProbe: boolean) => boolean) | undefined;
   /** Limits the connections of the plaintext listener, before it listens. */
   readonly guard?: ((server: Server) => void) | undefined;
 }
@@ -33,6 +38,10 @@ export interface MetricsServer {
 /** Timeout for a client to send its request. */
 const requestMsMax = 5_000;
 
+const refusal =
+  "the metrics need HTTPS and a client certificate; " +
+  "issue one with `meridian certs issue prometheus`\n";
+
 /**
  * Serves `/metrics` for Prometheus, and two probes for load balancers and orchestrators: `/livez`
  * (the process responds) and `/readyz` (the node has caught up, and serves clients).
@@ -49,6 +58,8 @@ export async function serveMetrics(
     });
   });
   if (observed.acceptor === undefined) observed.guard?.(server);
+  // Node.js times requests out, and tracks connections, only from this event on.
+  else server.emit("listening");
   const accepting = observed.acceptor?.((socket) => server.emit("connection", socket)) ?? server;
   await new Promise<void>((resolve, reject) => {
     accepting.once("error", reject);
@@ -60,13 +71,14 @@ export async function serveMetrics(
     close: () =>
       new Promise((resolve) => {
         accepting.close(() => resolve());
+        if (accepting !== server) server.close();
         server.closeAllConnections();
       }),
   };
 }
 
 async function answer(
-  { method, url = "/", headers }: IncomingMessage,
+  { method, url = "/", headers, socket }: IncomingMessage,
   response: ServerResponse,
   observed: Observed,
 ): Promise<void> {
@@ -77,6 +89,7 @@ async function answer(
   const path = url.replace(/[?#].*$/, "");
   switch (path) {
     case "/metrics": {
+      if (observed.admits?.(socket, false) === false) return tell(response, 403, refusal);
       const wantsOpen = headers.accept?.includes("application/openmetrics-text") === true;
       const format = wantsOpen ? "openmetrics" : "prometheus";
       const { contentType, text } = await expose(await observed.families(), format);
@@ -86,7 +99,8 @@ async function answer(
       return tell(response, 200, "ok\n");
     case "/readyz": {
       const { isReady, problems } = await observed.readiness();
-      const lines = problems.map((text) => `${text}\n`).join("");
+      const shown = observed.admits?.(socket, true) === false ? [] : problems;
+      const lines = shown.map((text) => `${text}\n`).join("");
       if (isReady) return tell(response, 200, `ok\n${lines}`);
       return tell(response, 503, `the node is not ready to serve clients\n${lines}`);
     }

@@ -96,6 +96,26 @@ test("promtool finds nothing to object to", async (context) => {
   expect(stdout + stderr).toBe("");
 });
 
+test("a caller that is not admitted gets the verdict of the probes, but no names", async () => {
+  const server = await serveMetrics(
+    { host: "127.0.0.1", port: 0 },
+    {
+      readiness: () => ({ isReady: false, problems: ["the door of payments is closed"] }),
+      families: () => expect.unreachable("the metrics were collected"),
+      admits: () => false,
+    },
+  );
+  try {
+    const get = (path: string) => fetch(`http://${server.address}${path}`);
+    expect((await get("/metrics")).status).toBe(403);
+    const probe = await get("/readyz");
+    expect(probe.status).toBe(503);
+    expect(await probe.text()).not.toContain("payments");
+  } finally {
+    await server.close();
+  }
+});
+
 test("the HTTP port tells metrics in both formats, and whether the node serves", async () => {
   let ready = false;
   const server = await serveMetrics(

@@ -182,6 +182,18 @@ test("an issuer has several audiences, as a list or as several entries", async (
   }
 });
 
+test("a prefix keeps an issuer's users from the rights of another issuer's", async () => {
+  const entry = { jwks: await keyFile(keys), audience };
+  const issuers = [
+    { ...entry, issuer, prefix: "none" },
+    { ...entry, issuer: "partner", prefix: "corp" },
+  ];
+  const tokens = await book({ issuers, admins: ["group:ops"] });
+  expect(await tokens.verify(await sign())).toEqual(["user:ann", "group:ops", "role:admin"]);
+  const partner = await sign({ iss: "partner" });
+  expect(await tokens.verify(partner)).toEqual(["user:corp:ann", "group:corp:ops"]);
+});
+
 test("an entry's keys and claim for groups count for its own audience only", async () => {
   const tokens = await book({
     issuers: [

@@ -9,8 +9,10 @@ export {
 export { failbackSchema } from "./config/group-rules.ts";
 export { filePath, pathSchema } from "./config/path-schema.ts";
 export { missingChoices } from "./config/safety/choices.ts";
+export { hasSecureMetrics } from "./config/safety/exposure.ts";
 export { literalPlaceholders } from "./config/safety/placeholders.ts";
 export { startFaults } from "./config/safety/start-faults.ts";
+export { type PlatformNames, unmatchedNames } from "./config/safety/unmatched-names.ts";
 export { mayBeEmpty, nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";
 export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";

@@ -91,6 +91,16 @@ test("a variable in a door's root stops a new node", () => {
   expect(() => read({ doors })).toThrow("doors.etcd.root: ${TEAM} is not substituted");
 });
 
+test("several issuers of tokens must say whether they share their names", () => {
+  const tokens = (...issuers: object[]) => ({
+    tokens: { issuers: issuers.map((it) => ({ jwks: "keys", audience: "meridian", ...it })) },
+  });
+  expect(() => read(tokens({ issuer: "a" }, { issuer: "a" }))).not.toThrow();
+  const first = { issuer: "a", prefix: "none" };
+  expect(() => read(tokens(first, { issuer: "b" }))).toThrow("tokens.issuers[1].prefix: missing");
+  expect(() => read(tokens(first, { issuer: "b", prefix: "corp" }))).not.toThrow();
+});
+
 test("a node whose certificate has no identity needs a mapping, or `allowAll`", async () => {
   const validity = { from: new Date(), days: 1 };
   const authority = await createAuthority("shop", validity);

@@ -43,6 +43,7 @@ export {
   zoneOf,
 } from "./matcher.ts";
 export { isNamedAsPart, misreadings } from "./misreadings.ts";
+export { misspeltRegion } from "./misspelt-region.ts";
 export { unmatchedPath, unmatchedRegion } from "./names.ts";
 export { noSuchRegion } from "./no-such-region.ts";
 export { globalCluster, type Ownership, type ZonePolicy } from "./ownership.ts";

@@ -14,6 +14,7 @@ import {
 } from "./finding.ts";
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { type NodeHealth, silenceOf } from "./node-health.ts";
+import { openNodes } from "./open-nodes.ts";
 import { ownHealth } from "./own-health.ts";
 import { outdatedNodes } from "./releases.ts";
 import { repeatedAlarms, storeFindings } from "./store-findings.ts";
@@ -74,6 +75,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...(parts.backups === undefined ? [] : backupFindings(parts.backups)),
     ...movedAuthorities(fleet),
     ...upgrades(fleet),
+    ...openNodes(fleet),
   ];
   // A zone repeats the sentence of a backend that is away.
   const once = all.filter(({ text }, at) => all.findLastIndex((it) => it.text === text) === at);

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 
 import { readPem, type Remark } from "@meridian/input";
 import { identityFault } from "@meridian/security";
-import { missingChoices, type NodeConfig } from "@meridian/server/config";
+import { missingChoices, type NodeConfig, unmatchedNames } from "@meridian/server/config";
 
 import { backupFaults } from "./backup/rules.ts";
 import {
@@ -10,6 +10,7 @@ import {
   type Fleet,
   type FleetNode,
   impossibleStores,
+  namesOf,
   nodeConfig,
   parseNodes,
   remarksAt,
@@ -37,7 +38,8 @@ export async function checkFleet(
       const remarks = [
         ...missingChoices(config, "{region}"),
         ...(await identityChoice(config, () => presented(node))),
-        // Whether a member starts with its mistakes depends on its data. An edge has none.
+        ...unmatchedNames(config, namesOf(fleet)),
+        // Whether a member starts with a placeholder depends on its data. An edge has none.
         ...(node.role === "edge" ? (config.mistakes ?? []) : []),
       ];
       return remarksAt(fleet, node, remarks);

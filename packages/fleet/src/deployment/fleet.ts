@@ -14,6 +14,7 @@ import {
   mayBeEmpty,
   type NodeConfig,
   parseNodeConfig,
+  type PlatformNames,
   startFaults,
   storeFaults,
 } from "@meridian/server/config";
@@ -145,7 +146,7 @@ export function warningsOf(fleet: Fleet): readonly string[] {
 export function nodeConfig(fleet: Fleet, name: string, file: string = fleet.file): NodeConfig {
   const node = nodeNamed(fleet, name);
   try {
-    return parseNodeConfig(file, JSON.stringify(nodeDocument(fleet, node)));
+    return parseNodeConfig(file, JSON.stringify(nodeDocument(fleet, node)), namesOf(fleet));
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     throw errorAt(fleet, remarksAt(fleet, node, error.problems));
@@ -161,6 +162,11 @@ export function startingConfig(fleet: Fleet, name: string): NodeConfig {
   const faults = remarksAt(fleet, nodeNamed(fleet, name), startFaults(config, "{region}"));
   if (faults.length > 0) throw errorAt(fleet, faults);
   return { ...config, platformName: fleet.document.platform };
+}
+
+/** The names of a fleet's platform and of its regions. */
+export function namesOf({ document, nodes }: Fleet): PlatformNames {
+  return { platform: document.platform, regions: [...new Set(nodes.map(({ region }) => region))] };
 }
 
 function nodeNamed({ file, nodes }: Fleet, name: string): FleetNode {
@@ -195,7 +201,7 @@ export function refusal(fleet: Fleet, node: FleetNode, key: string, message: str
 /** Returns the dotted path in the fleet file that defines a value of a node's configuration. */
 function sourceOf({ document }: Fleet, node: FleetNode, path: string): string {
   const settings = settingsOf(document, node);
-  const [key = "", inner = ""] = path.split(".");
+  const [key = "", inner = ""] = path.split(/[.[]/);
   const { tls, listen, backend } = settings;
   const isAddress = key === "advertise" || (key === "listen" && listen === undefined);
   if (isAddress) return originOf(document, node, "address");

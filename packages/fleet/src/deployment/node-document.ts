@@ -5,6 +5,7 @@ import { parseAddress } from "@meridian/input";
 import type { Member } from "@meridian/server/config";
 import { clusterOf, tierOf } from "@meridian/server/topology";
 import { isLoopback } from "@meridian/transport/address";
+import ipaddr from "ipaddr.js";
 
 import type { Fleet, FleetNode } from "./layout.ts";
 import { filled, isMap, merged, settingsOf } from "./settings.ts";
@@ -20,12 +21,13 @@ export function nodeDocument(fleet: Fleet, node: FleetNode): object {
     key: join(certificates, `${name}.key`),
     ...(plain === undefined ? {} : { plain }),
   };
+  const hasLogin = certificates !== "off" && settings["tls"] !== "off";
   const defaults = {
     node: name,
     region,
     role,
     ...(group === undefined ? {} : { group }),
-    ...(settings["listen"] === undefined && listenerOf(node)),
+    ...(settings["listen"] === undefined && listenerOf(node, hasLogin)),
     advertise: address,
     ...(role === "edge" ? {} : { dataLoss: "rejoin" }),
     tls: certificates === "off" ? "off" : tls,
@@ -49,15 +51,21 @@ export function isEverywhere(address: string): boolean {
 
 /**
  * Returns the listen settings. A node binds its own address only if that identifies one interface
- * and callers use no other address.
+ * and callers use no other address. Behind NAT it falls back to every interface, unless a private
+ * address is all that keeps other networks out.
  */
-function listenerOf({ address, addressFrom = {} }: FleetNode): object {
+function listenerOf({ address, addressFrom = {} }: FleetNode, hasLogin: boolean): object {
   const everywhere = `0.0.0.0:${parseAddress(address)?.port}`;
   const isOnly = Object.values(addressFrom).every((other) => other === address);
   if (!isLiteral(address) || !isOnly) return { listen: everywhere };
-  return isLoopback(address)
+  return isLoopback(address) || (!hasLogin && isPrivate(address))
     ? { listen: address }
     : { listen: address, listenFallback: everywhere };
+}
+
+function isPrivate(address: string): boolean {
+  const range = ipaddr.process(parseAddress(address)?.host ?? "").range();
+  return ["private", "carrierGradeNat", "uniqueLocal", "linkLocal"].includes(range);
 }
 
 /** Advertises the node's host for an etcd door on all interfaces, which would advertise 0.0.0.0. */

@@ -160,7 +160,7 @@ function probesOf({ config: { metrics } }: Container): object {
   const command = ["sh", "-c", `exec meridian fleet ready ${fleetPath} --node "$NODE"`];
   const timing = { periodSeconds: 5, timeoutSeconds: 20, failureThreshold: startProbes };
   const startupProbe = { exec: { command }, ...timing };
-  if (metrics === undefined || metrics.certificates !== undefined) {
+  if (metrics === undefined || metrics.certificates === "required") {
     return { startupProbe, readinessProbe: { tcpSocket: { port: "grpc" } } };
   }
   const page = (path: string): object => ({
@@ -207,7 +207,7 @@ function checkAlike(fleet: Fleet, member: Container, model: Container): void {
   const traitsOf = (container: Container): Readonly<Record<string, unknown>> => ({
     [`regions.${member.node.region}`]: container.node.role,
     data: dataPathOf(fleet, container),
-    "metrics.certificates": container.config.metrics?.certificates,
+    "metrics.certificates": container.config.metrics?.certificates === "required",
     ...Object.fromEntries(container.listeners.map(({ key, port }) => [key, port])),
   });
   const own = traitsOf(member);

@@ -12,6 +12,8 @@ export interface TrustedIssuer {
   readonly audience: string | readonly string[];
   /** The claim that lists the subject's groups, `groups` by default. Dots select nested fields. */
   readonly groupsClaim?: string | undefined;
+  /** Precedes the names of its users and groups, with a colon. Defaults to `none`. */
+  readonly prefix?: string | undefined;
 }
 
 /** The identities and expiry of a verified token. */
@@ -138,12 +140,13 @@ async function verified(token: string, entry: OpenIssuer, nowMs: number): Promis
 
 function identitiesOf(
   payload: JWTPayload,
-  { groupsClaim = "groups" }: TrustedIssuer,
+  { groupsClaim = "groups", prefix = "none" }: TrustedIssuer,
 ): readonly string[] {
   // Try the full name first, because claims named by a URL contain dots.
   const groups = memberOf(payload, groupsClaim) ?? groupsClaim.split(".").reduce(memberOf, payload);
   const names = [groups].flat().filter((name) => typeof name === "string");
-  return [`user:${payload.sub ?? ""}`, ...names.map((name) => `group:${name}`)];
+  const head = prefix === "none" ? "" : `${prefix}:`;
+  return [`user:${head}${payload.sub ?? ""}`, ...names.map((name) => `group:${head}${name}`)];
 }
 
 function memberOf(value: unknown, name: string): unknown {

@@ -5,6 +5,7 @@ import { errorIn, readDocument } from "@meridian/input/document";
 
 import { placeholderMistakes } from "./safety/placeholders.ts";
 import { startFaults } from "./safety/start-faults.ts";
+import { type PlatformNames, unmatchedNames } from "./safety/unmatched-names.ts";
 import { mayBeEmpty, memberLists, nodeConfigSchema, type NodeDocument } from "./schema.ts";
 import type { BackendConfig, DoorsConfig, NodeTls, ZoneConfig } from "./settings.ts";
 import { tokensBelow } from "./token-schema.ts";
@@ -23,8 +24,8 @@ export interface NodeConfig extends NodeDocument {
   /** The name of the platform, if the node runs from a fleet file. */
   readonly platformName?: string | undefined;
   /**
-   * Values that cannot be meant. A new node refuses them. A node with data only logs them, because
-   * its data may lie under such a name. Absent if there are none.
+   * Placeholders, and names that match nothing. A new node refuses them. A node with data has run
+   * with them before, and only logs them. Absent if there are none.
    */
   readonly mistakes?: readonly Remark[] | undefined;
 }
@@ -51,12 +52,12 @@ export function readNodeConfig(file: string): NodeConfig {
  * Parses a node's configuration. Relative paths resolve against the file's directory.
  * @throws {ConfigError} if the text is not a valid configuration.
  */
-export function parseNodeConfig(file: string, text: string): NodeConfig {
+export function parseNodeConfig(file: string, text: string, known: PlatformNames = {}): NodeConfig {
   const raw = readDocument(file, text, nodeConfigSchema, {
     mayBeEmpty: [...mayBeEmpty, memberLists],
   });
   const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
-  const mistakes = placeholderMistakes(raw);
+  const mistakes = [...placeholderMistakes(raw), ...unmatchedNames(raw, known)];
   return {
     ...raw,
     ...(mistakes.length > 0 && { mistakes }),

@@ -117,9 +117,12 @@ const encryption = z.strictObject({
 const metrics = z.strictObject({
   listen: address.describe("Address to listen on."),
   certificates: z
-    .literal("required")
+    .enum(["required", "off"])
     .optional()
-    .describe("Serves HTTPS and requires a client certificate. Requires `tls`."),
+    .describe(
+      "Whether all paths need HTTPS and a client certificate, or none. By default `/metrics` " +
+        "does, if the node has `tls` and `listen` is not loopback.",
+    ),
 });
 
 const traces = z.strictObject({

@@ -45,8 +45,8 @@ export interface ZoneConfig {
 /** Settings for a node's metrics port. */
 export interface MetricsConfig {
   readonly listen: string;
-  /** Requires client certificates. If omitted, the port serves plaintext to any caller. */
-  readonly certificates?: "required" | undefined;
+  /** Whether all paths need a client certificate, or none. For the default: `hasSecureMetrics`. */
+  readonly certificates?: "required" | "off" | undefined;
 }
 
 /** A node's TLS settings. */

@@ -5,6 +5,7 @@ import { isLoopback } from "@meridian/transport/address";
 import * as z from "zod";
 
 import { filePath } from "./path-schema.ts";
+import { name } from "./value-schema.ts";
 
 const isUrl = (text: string): boolean => /^https?:/.test(text);
 /**
@@ -25,6 +26,12 @@ const issuer = z.strictObject({
       error: "a name or a list of names",
     })
     .describe("Accepted values of the `aud` claim. One match is enough."),
+  prefix: name
+    .optional()
+    .describe(
+      "Sets its names apart: with `corp`, `ann` is `user:corp:ann`. Required with several " +
+        "issuers; those with `none`, or with the same prefix, share their names.",
+    ),
   groupsClaim: z
     .string()
     .min(1)

@@ -26,7 +26,7 @@ export async function certificatesOf(
   const { concernsOf, watchCertificates } = await import("@meridian/security");
   try {
     const watched = watchCertificates(
-      { ...tls, needsIdentity: tls.allowAll !== true },
+      { ...tls, needsIdentity: needsIdentity(config) },
       (error) => {
         const message = "failed to reload the certificates; keeping the previous ones";
         log.error({ error: error.message }, message);
@@ -90,4 +90,9 @@ const halfOpenNotice =
 export function isOpen(config: NodeConfig): boolean {
   const { tls } = config;
   return typeof tls === "object" && tls.plain === "accept" && exposedListeners(config).length > 0;
+}
+
+/** Whether a node refuses the certificates of its CA that have no identity. */
+export function needsIdentity({ tls }: Pick<NodeConfig, "tls">): boolean {
+  return typeof tls === "object" && tls.allowAll !== true;
 }

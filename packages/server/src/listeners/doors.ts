@@ -7,6 +7,7 @@ import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 import { regionalRoot } from "../config/door-roots.ts";
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
 import { portRange } from "../config/port-range.ts";
+import { needsIdentity } from "./certificates.ts";
 import { type DoorNode, type OpenDoor, openDoor } from "./door-opener.ts";
 import { unlistClosedDoors } from "./member-list.ts";
 import type { SaslUsers } from "./sasl-users.ts";
@@ -30,15 +31,17 @@ export class Doors {
    */
   async open(node: DoorNode): Promise<void> {
     const { doors, region } = this.#config;
+    const security = { needsIdentity: needsIdentity(this.#config) };
     if (doors.zookeeper !== undefined) {
       const accounts = { ...(await this.#accounts(node)), isConfigured: true };
       const place = placeOf(doors.zookeeper, regionalRoot("zookeeper", region));
-      this.#configured.push(await openDoor(node, { system: "zookeeper", ...place, accounts }));
+      const plan = { system: "zookeeper", ...place, security, accounts } as const;
+      this.#configured.push(await openDoor(node, plan));
     }
     if (doors.etcd !== undefined) {
       const { advertise, progressMs } = doors.etcd;
       const place = { ...placeOf(doors.etcd, regionalRoot("etcd", region)), advertise, progressMs };
-      this.#configured.push(await openDoor(node, { system: "etcd", ...place }));
+      this.#configured.push(await openDoor(node, { system: "etcd", ...place, security }));
     }
     if (doors.ports !== undefined)
       this.#stores = new StoreDoors(this.#config, node, (root) => this.#unlist(node, [root]));

@@ -1,5 +1,3 @@
-import type { Socket } from "node:net";
-
 import { faultKinds, ownHealth, ownMirrors } from "@meridian/admin";
 import type { StoreUses } from "@meridian/control";
 import { parseAddress } from "@meridian/input";
@@ -7,6 +5,7 @@ import {
   type EventJournal,
   type Family,
   nodeFamilies,
+  type Observed,
   serveMetrics,
   type ProcessFacts,
 } from "@meridian/metrics";
@@ -18,16 +17,18 @@ import {
   guardPort,
   httpPortRules,
   type OnRefusal,
+  ownerOfSocket,
   type RenewedTls,
   type Services,
 } from "@meridian/transport";
 import { type IStatusResponse, StatusResponse } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { hasSecureMetrics } from "../config/safety/exposure.ts";
 import type { GrowthWatch } from "../observability/growth.ts";
 import { droppedLogLines } from "../observability/log.ts";
 import { certificateEndMs, type StoreReporter } from "../observability/store-reporter.ts";
-import { isOpen } from "./certificates.ts";
+import { isOpen, needsIdentity } from "./certificates.ts";
 import type { Doors } from "./doors.ts";
 
 /** The sources of a node's metrics. */
@@ -66,7 +67,7 @@ export async function openMetrics(
         const { isReady, findings } = ownHealth(await statusOf(node));
         return { isReady: isReady && node.isReady(), problems: findings.map(({ text }) => text) };
       },
-      acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
+      ...(hasSecureMetrics(config) && securityOf(config, node)),
       guard: (server) => guardPort(server, httpPortRules, node.pipeline.admission),
       families: () => familiesOf(config, node),
     },
@@ -118,10 +119,22 @@ function healthOf(status: IStatusResponse, node: MeasuredNode): ProcessFacts["he
   };
 }
 
-/** Returns an acceptor that requires a client certificate. */
-function acceptorOf({ tls, onRefusal, pipeline: { admission } }: MeasuredNode) {
+/** Makes the port speak TLS. The kubelet has no certificate, so it may probe in plain text. */
+function securityOf(
+  config: NodeConfig,
+  { tls, onRefusal, pipeline: { admission } }: MeasuredNode,
+): Pick<Observed, "acceptor" | "admits"> {
+  const takesPlain = config.metrics?.certificates !== "required";
   const port = { tls, onRefusal, admission, takesHttp2: false, rules: httpPortRules };
-  return (onSocket: (socket: Socket) => void) => createSocketServer({ ...port, onSocket });
+  const callers = { takesPlain, needsIdentity: needsIdentity(config) };
+  return {
+    acceptor: (onSocket) => createSocketServer({ ...port, ...callers, onSocket }),
+    admits: (socket, isProbe) => {
+      if (ownerOfSocket(socket) !== undefined) return true;
+      if (takesPlain && !isProbe) tls?.onPlain?.(socket.remoteAddress ?? "");
+      return tls?.onPlain !== undefined;
+    },
+  };
 }
 
 function factsOf(config: NodeConfig, { tls, doors, journal, growth }: MeasuredNode): ProcessFacts {

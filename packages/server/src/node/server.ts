@@ -34,6 +34,7 @@ import { withDebugging } from "../observability/debugging.ts";
 import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
+import { withOpenings } from "../observability/openings.ts";
 import { PeerNames } from "../observability/peer-names.ts";
 import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/process-alarm.ts";
 import { StoreReporter, withStoreReports } from "../observability/store-reporter.ts";
@@ -244,7 +245,7 @@ function servicesOf(
   services = withDoors(services, doors, context.relayed, context.uses);
   if (context.reporter) services = withStoreReports(services, context.reporter);
   services = withSettingsReport(services, config, context.tls);
-  services = withEncryption(services, config);
+  services = withOpenings(withEncryption(services, config), config);
   const { storage, log } = context;
   if (member !== undefined && storage !== undefined) {
     const { rewrite } = member.replica;

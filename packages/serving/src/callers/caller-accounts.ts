@@ -26,10 +26,10 @@ export class CallerAccounts {
    */
   of(identities: readonly string[], address: string): CallerAccount | undefined {
     if (isSuper(identities)) return undefined;
-    const named = identities.find((identity) => identity in this.#table) ?? "default";
+    const name = callerName(identities, address);
+    const named = [...identities, name].find((identity) => identity in this.#table) ?? "default";
     const limits = this.#table[named];
     if (limits === undefined) return undefined;
-    const name = callerName(identities, address);
     const known = this.#accounts.get(name);
     if (known !== undefined) return known;
     if (this.#accounts.size >= accountsMax) this.#forgetIdle();

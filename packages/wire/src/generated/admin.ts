@@ -282,6 +282,11 @@ export interface IStatusResponse {
   readonly backups: IBackupStatus | undefined;
   /** The stores that the caller may read, if they were asked for. Absent on edges and witnesses. */
   readonly stores: IStoreReports | undefined;
+  /**
+   * What the node's configuration leaves open, unless it listens only on loopback: plain-text,
+   * any-certificate, revoked-certificates, plain-metrics or regional-door.
+   */
+  readonly open: readonly string[];
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -480,6 +485,10 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
     writeStoreReports(m.stores, w);
     w.end(start);
   }
+  if (m.open !== undefined)
+    for (const item of m.open) {
+      w.string(1122, item);
+    }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -538,6 +547,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let strictReadsValue: IStrictReadCounts | undefined;
   let backupsValue: IBackupStatus | undefined;
   let storesValue: IStoreReports | undefined;
+  const openValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -706,6 +716,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 1042:
         storesValue = readNested(r, readStoreReports);
         break;
+      case 1122:
+        openValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -766,6 +779,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     strictReads: strictReadsValue,
     backups: backupsValue,
     stores: storesValue,
+    open: openValue,
   };
 }
 

@@ -228,6 +228,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 strictReads: { type: "StrictReadCounts", id: 123, protoName: "strict_reads" },
                 backups: { type: "BackupStatus", id: 125 },
                 stores: { type: "StoreReports", id: 130 },
+                open: { rule: "repeated", type: "string", id: 140 },
               },
             },
             Alarm: {

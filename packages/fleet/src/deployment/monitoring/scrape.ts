@@ -1,4 +1,5 @@
 import { parseAddress } from "@meridian/input";
+import { hasSecureMetrics } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 import { formatAddress, isLoopback } from "@meridian/transport/address";
 
@@ -56,7 +57,8 @@ export function scrapePlanOf(fleet: Fleet): ScrapePlan {
 
 /** Returns a node's metrics port, or says why Prometheus cannot reach it. */
 function targetOf(fleet: Fleet, node: FleetNode): Target | string {
-  const { metrics } = nodeConfig(fleet, node.name);
+  const config = nodeConfig(fleet, node.name);
+  const { metrics } = config;
   if (metrics === undefined) return "set `metrics` in the fleet file";
   const { host: bound = "", port = 0 } = parseAddress(metrics.listen) ?? {};
   const { host: own = "" } = parseAddress(node.address) ?? {};
@@ -65,7 +67,7 @@ function targetOf(fleet: Fleet, node: FleetNode): Target | string {
     return "`metrics` listens only on loopback";
   }
   const host = isEverywhere(metrics.listen) ? own : bound;
-  const isSecure = metrics.certificates === "required";
+  const isSecure = hasSecureMetrics(config);
   const serverName = isSecure && !hostsOf(fleet, node).includes(host) ? own : undefined;
   return { node, address: formatAddress(host, port), isSecure, serverName };
 }

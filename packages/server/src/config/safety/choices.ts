@@ -12,7 +12,7 @@ export function missingChoices(
   config: NodeDocument,
   region: string = config.region,
 ): readonly Remark[] {
-  return [...plainTextChoice(config), ...rootChoices(config, region)];
+  return [...plainTextChoice(config), ...rootChoices(config, region), ...prefixChoices(config)];
 }
 
 /** Whether the clusters that a configuration lists are in more than one region. */
@@ -42,4 +42,14 @@ function* rootChoices(config: NodeDocument, region: string): Iterable<Remark> {
       "for separate data in each region, which is where a door without `root` has its data";
     yield { path: `doors.${system}.root`, message };
   }
+}
+
+function* prefixChoices({ tokens }: NodeDocument): Iterable<Remark> {
+  const { issuers = [] } = tokens ?? {};
+  if (new Set(issuers.map(({ issuer }) => issuer)).size < 2) return;
+  const message =
+    "missing; a user of one issuer would have the rights of another's user of that name: " +
+    "give each issuer a prefix, or choose shared names with `prefix: none`";
+  for (const [at, { prefix }] of issuers.entries())
+    if (prefix === undefined) yield { path: `tokens.issuers[${at}].prefix`, message };
 }

@@ -31,3 +31,10 @@ export function exposedListeners(config: Listeners): readonly Listener[] {
     return exposed;
   return [...exposed, { key: "doors.host", address: host }];
 }
+
+/** Whether a node serves `/metrics` over HTTPS, to callers with a certificate. */
+export function hasSecureMetrics({ tls, metrics }: Pick<NodeDocument, "tls" | "metrics">): boolean {
+  if (typeof tls !== "object" || metrics === undefined) return false;
+  const { certificates, listen } = metrics;
+  return certificates === undefined ? !isLoopback(listen) : certificates === "required";
+}

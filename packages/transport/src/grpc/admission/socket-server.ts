@@ -32,6 +32,10 @@ export interface SocketServerOptions {
   readonly actAs?: readonly string[] | undefined;
   /** Whether callers are not asked for a certificate. They then have the identities of `actAs`. */
   readonly noClientCerts?: boolean | undefined;
+  /** Whether a certificate of the authority is refused if it has no identity. */
+  readonly needsIdentity?: boolean | undefined;
+  /** Whether plaintext connections are accepted beside TLS, unreported. They have no owner. */
+  readonly takesPlain?: boolean | undefined;
   /** Whether callers may use HTTP/2 over TLS. Defaults to true. */
   readonly takesHttp2?: boolean;
   /** The port's share of the connection account. By default, it serves clients only. */
@@ -79,7 +83,7 @@ export function unguardedServer(options: SocketServerOptions): Server {
     if (noClientCerts === true) return admitUnproved(socket);
     const { identity, fault: unproved = foreignFault(identity, tls) } = judge(socket, tls);
     const names = unproved === undefined ? [...commonNamesOf(socket), ...provedBy(identity)] : [];
-    const fault = unproved ?? unlistedFault(names, allow);
+    const fault = unproved ?? namelessFault(identity, options) ?? unlistedFault(names, allow);
     if (fault === undefined) {
       const identities = actAs ?? provedBy(identity);
       owners.set(socket, { ...subjectOf(socket, tls), names, identities });
@@ -97,12 +101,13 @@ export function unguardedServer(options: SocketServerOptions): Server {
     terms.close();
   });
   const report = allow === undefined ? tls.onPlain : undefined;
-  const onPlain =
+  const reported =
     report &&
     ((socket: Socket, from: string) => {
       report(from);
       onSocket(socket);
     });
+  const onPlain = options.takesPlain === true ? onSocket : reported;
   new TlsPort(server, SERVER_LIMITS, { onRefusal, explainer, onPlain });
   return server;
 }
@@ -110,6 +115,17 @@ export function unguardedServer(options: SocketServerOptions): Server {
 /** A subject may be empty, or have several common names. */
 function commonNamesOf(socket: TLSSocket): readonly string[] {
   return [(socket.getPeerCertificate().subject as { CN?: string } | undefined)?.CN ?? []].flat();
+}
+
+function namelessFault(
+  identity: Identity | undefined,
+  { needsIdentity = false }: SocketServerOptions,
+): string | undefined {
+  if (identity !== undefined || !needsIdentity) return undefined;
+  return (
+    "the certificate contains no identity: issue one with `meridian certs issue`, " +
+    "or set the node's `tls.identities` or `tls.allowAll`"
+  );
 }
 
 /** Why a caller with these names may not connect; undefined if it may. */

@@ -1,0 +1,36 @@
+import type { Opening } from "@meridian/admin";
+import type { Services } from "@meridian/transport";
+import { isLoopback } from "@meridian/transport/address";
+import { isWithin } from "@meridian/tree";
+
+import { doorSystems } from "../config/door-roots.ts";
+import type { NodeConfig } from "../config/node-config.ts";
+import { hasSeveralRegions } from "../config/safety/choices.ts";
+import { exposedListeners } from "../config/safety/exposure.ts";
+
+/** Extends a node's status to report what its configuration leaves open. */
+export function withOpenings(services: Services, config: NodeConfig): Services {
+  const { admin } = services;
+  const open = openingsOf(config);
+  if (admin === undefined || open.length === 0) return services;
+  const status: typeof admin.status = async (caller) => ({ ...(await admin.status(caller)), open });
+  return { ...services, admin: { ...admin, status } };
+}
+
+/** Lists what a configuration leaves open. A node that only its own machine reaches has nothing. */
+export function openingsOf(config: NodeConfig): readonly Opening[] {
+  if (exposedListeners(config).length === 0) return [];
+  const { tls, metrics, doors, region } = config;
+  const files = typeof tls === "object" ? tls : undefined;
+  const hasPlainMetrics = metrics?.certificates === "off" && !isLoopback(metrics.listen);
+  const roots = doorSystems.flatMap((system) => doors[system]?.root ?? []);
+  const hasOwnRoot = roots.some((root) => isWithin(root, `/regions/${region}`));
+  const isOpen: Record<Opening, boolean> = {
+    "plain-text": files === undefined || files.plain === "accept",
+    "any-certificate": files?.allowAll === true,
+    "revoked-certificates": files?.revocations === "ignore",
+    "plain-metrics": files !== undefined && hasPlainMetrics,
+    "regional-door": hasOwnRoot && hasSeveralRegions(config),
+  };
+  return (Object.keys(isOpen) as Opening[]).filter((kind) => isOpen[kind]);
+}
