@@ -62,7 +62,8 @@ export const generalCodes: CodeGroup = {
   texts: {
     COMMAND: "The program given to `lock` or `elect` could not be started.",
     INCOMPLETE:
-      "The backup or promoted site lacks a zone. Use a complete one, or pass `--without ZONE`.",
+      "A restore or a promotion would lose a zone or a later state, or `--restore` was used " +
+      "before. The message names the flag that accepts it.",
     INTERNAL: "An unexpected error, which is a bug. The message holds the stack trace to report.",
     INTERRUPTED: "A signal ended the command before it finished.",
     IO: "A file, a data directory or a backup location cannot be read or written.",

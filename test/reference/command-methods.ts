@@ -156,6 +156,7 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   "access ls": ["GetAccessRules"],
   "access grant": ["GrantAccess"],
   "access revoke": ["RevokeAccess"],
+  "access confirm": ["Coordination/Delete"],
   "access test": ["TestAccess"],
   "access who": ["GetAccessRules"],
   audit: ["Audit", "AuditWrites"],

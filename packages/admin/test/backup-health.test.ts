@@ -67,3 +67,20 @@ test("a zone that a sound agent lacks needs an agent at its home", () => {
   const remedy = backupRemedy({ cluster: "c", location: "/b/a", state: "uncovered" });
   expect(remedy).toMatch(/^run a backup agent that reads c, .*\/b\/a/);
 });
+
+test("a plain backup is listed as open only if nodes encrypt their data", () => {
+  const openOf = (encrypted: boolean) => {
+    const { findings, verdict } = healthOf({
+      g: { ...backedUp("global", {}, { encryption: "on" }), encrypted },
+      a: backedUp("a", {}, { encryption: "off" }),
+      b: backedUp("b", {}, { encryption: "on" }),
+    });
+    expect(verdict).toBe("good");
+    return findings.flatMap(({ kind, text }) => (kind === "open" ? text : []));
+  };
+  expect(openOf(false)).toEqual([]);
+  expect(openOf(true)).toEqual([
+    expect.stringContaining("the backup of a to /b/a is plain text"),
+    expect.stringContaining("the backup of c to /b/c may be plain text"),
+  ]);
+});

@@ -26,6 +26,8 @@ export interface RecordingOptions extends WriterOptions {
   readonly onSilence?: (silentMs: number) => void;
   /** Called with the ages of the recorded data, by origin, whenever the node reports them. */
   readonly onAges?: (ages: ReadonlyMap<string, number>) => void;
+  /** Called with the ages of the snapshot, before the first write. An error ends the recording. */
+  readonly onOpened?: (ages: NonNullable<Inventory["opened"]>["ages"]) => void;
   /** Called after each periodic flush and after the final one. */
   readonly onProgress?: (manifest: Manifest) => void;
 }
@@ -227,6 +229,7 @@ export class Recording {
   /** Dates the snapshot by the node's clock, and by the age of what the node holds. */
   #date({ timeMs, ages }: NonNullable<Inventory["opened"]>): void {
     if (this.#snapshotMs !== undefined) return;
+    this.#options.onOpened?.(ages);
     this.#snapshotMs = timeMs;
     this.#lastMs = timeMs;
     this.#latestMs = timeMs;

@@ -124,6 +124,20 @@ test("prune applies its rules to each location, and a sealed one stops no other"
   });
 });
 
+test("a restore refuses the older state of a moved zone, and names its moment", async () => {
+  writePart("global", 1_000, 9_000);
+  expect(await backup("restore", "global", "--path", "/pay")).toBe(8);
+  expect(written.err).toMatch(/has a later state[^]*--at 1970-01-01T00:00:04.999Z/);
+});
+
+test("a restore of the latest state refuses while a location cannot be read", async () => {
+  writePart("global", 1_000, 9_000);
+  const id = writePart("eu", 7_000, 9_000);
+  writeFileSync(join(directory, "eu", id, "manifest.json"), "MERIDIAN-SEALED1");
+  expect(await backup("restore", "{region}")).toBe(8);
+  expect(written.err).toContain("the latest state is not known");
+});
+
 test("a server takes the continuous backup, not a single one that began after it", async () => {
   const id = writePart("eu", 1_000, 9_000);
   writePart("eu", 6_000, 6_000, { region: "us" });
@@ -135,8 +149,9 @@ test("a server takes the continuous backup, not a single one that began after it
 });
 
 /** What `server --restore` chooses for eu, and its warnings. */
-async function start(location: string, at?: string) {
-  const request = restoreRequest({ restore: join(directory, location), at });
+async function start(location: string, at?: string, without: readonly string[] = []) {
+  const options = { restore: join(directory, location), at, without };
+  const request = restoreRequest(options, new AbortController().signal);
   const warnings: string[] = [];
   const warn = (text: string): void => void warnings.push(text);
   return { ...(await request.choose(await request.openStore("eu"), "eu", warn)), warnings };
@@ -178,17 +193,21 @@ test("a server and verify refuse if only a mirror has the latest state", async (
   });
 });
 
-test("a server names the locations that it cannot see", async () => {
+test("a server refuses while it cannot see a location, unless the state is named", async () => {
   writePart("eu", 6_000, 9_000, { incarnations: { eu: 1, global: 1, us: 1, apac: 1 } });
   writePart("global", 1_000, 9_000);
   writeFileSync(
     join(directory, "us", writeMirror(2_000, 20_000), "manifest.json"),
     "MERIDIAN-SEALED1",
   );
-  expect((await start("{region}")).warnings).toEqual([
-    expect.stringContaining("us cannot be read"),
-    expect.stringContaining(`no backups in ${join(directory, "apac")}`),
-  ]);
+  await expect(start("{region}")).rejects.toThrow("add --without us --without apac");
+  await expect(start("{region}", "1970-01-01T00:00:15Z", ["us"])).rejects.toThrow("--without apac");
+  const starts = [
+    await start("{region}", undefined, ["us", "apac"]),
+    await start("eu"),
+    await start("{region}", "1970-01-01T00:00:08Z"),
+  ];
+  expect(starts.map(({ atMs }) => atMs)).toEqual([9_000, 9_000, 8_000]);
 });
 
 test("no command chooses between production and a rehearsal, until one is moved away", async () => {

@@ -1,8 +1,9 @@
 import { yaml } from "@meridian/input";
 import { expect, test } from "vitest";
 
+import { checkFleet } from "../src/deployment/fleet-check.ts";
 import { rendered, type Rendering, renderings } from "../src/deployment/rendering.ts";
-import { backupAgentsOf, parseFleet, warningsOf } from "../src/file.ts";
+import { backupAgentsOf, parseFleet } from "../src/file.ts";
 
 const head = 'platform: shop\naddress: "{node}.{set}:7400"\nregions: { eu: { voters: 1 } }\n';
 const to = 'to: "/mnt/backups/{region}"';
@@ -53,9 +54,20 @@ test("a backup is checked against the nodes", () => {
   expect(() => fleetWith(tls, "certificates: off")).toThrow("the nodes have no certificates");
   const group = `${tier}groups: { backup: { primary: { region: eu, voters: 1 } } }`;
   expect(() => fleetWith(to, group)).toThrow("a set has the name of the agent eu-backup");
-  const encryption = "encryption: { keys: /keys/k }";
-  expect(warningsOf(fleetWith(to, encryption)).join()).toContain("the backups are plain text");
-  expect(warningsOf(fleetWith(`${to}, key: /keys/b`, encryption))).toEqual([]);
+});
+
+test("nodes that encrypt need a key for their backups, or `key: off`", async () => {
+  const encryption = "certificates: /tls\nencryption: { keys: /keys/k }";
+  const check = (backup: string) =>
+    checkFleet("fleet.yaml", `${head}backup: { ${backup} }\n${encryption}`);
+  await expect(check(to)).rejects.toThrow(/fleet.yaml:4.*`key: off`/);
+  await check(`${to}, key: /keys/b`);
+  await check(`${to}, key: off`);
+  // The nodes of such a file still start.
+  expect(fleetWith(to, encryption).nodes).toHaveLength(1);
+  const unit = fileOf("systemd", "meridian-backup-eu.service", `${to}, key: off`, encryption);
+  expect(unit).toContain("--unencrypted");
+  expect(unit).not.toContain("--key");
 });
 
 test.each([

@@ -78,8 +78,9 @@ function keptReport(given: BackupReport, nowMs: number): BackupReport {
 }
 
 function faultOf(report: BackupReport): string | undefined {
-  const { location, path, periodMs, zones } = report;
+  const { location, path, periodMs, zones, encryption = "" } = report;
   if (location === "") return "a report must name its backup location";
+  if (!["on", "off", ""].includes(encryption)) return 'encryption must be "on", "off" or empty';
   if (periodMs < limits.periodMsMin || periodMs > limits.periodMsMax)
     return `the period of a backup's reports must be from 1 s to 24 h; found ${periodMs} ms`;
   if (ReportMessage.encode(report).byteLength > limits.bytesMax)

@@ -12,7 +12,11 @@ import { type NodeConfig, singleNode } from "../src/config.ts";
 import { readRestoration } from "../src/data/restored-data.ts";
 
 /** Reads a backup for the region `local`. Returns its incarnation and the warnings. */
-async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>, file?: Buffer) {
+async function restore(
+  settings: Partial<NodeConfig>,
+  facts: Partial<Manifest>,
+  { file, record, ...flags }: { file?: Buffer; record?: string; incarnation?: number } = {},
+) {
   const data = mkdtempSync(join(tmpdir(), "meridian-restored-"));
   onTestFinished(() => rmSync(data, { recursive: true }));
   const store = await openStore(data);
@@ -21,9 +25,11 @@ async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>, 
   const manifest: Manifest = { format: 1, id, ...empty, ...facts };
   await store.write(`${id}/manifest.json`, Buffer.from(JSON.stringify(manifest)));
   if (file) await store.write(`${id}/${manifest.segments[0]?.name}`, file);
+  if (record) await store.write(record, Buffer.alloc(0));
   let warned = "";
   const log = { ...silentLog, warn: (_: object, text: string) => void (warned += text) };
-  const source = { store, manifest, moment: Infinity, incarnation: undefined, without: [] };
+  const latest = { moment: Infinity, asked: Infinity, incarnation: undefined, without: [] };
+  const source = { store, manifest, ...latest, signal: new AbortController().signal, ...flags };
   const config = { ...singleNode({ data }), doors: {}, ...settings };
   const { incarnation } = await readRestoration(config, source, log);
   return { incarnation, warned };
@@ -33,6 +39,17 @@ test("a restore passes the tokens of every known cluster, and warns of others", 
   const found = await restore({ regions: { far: [] } }, { incarnations: { local: 1, far: 3 } });
   expect(found).toEqual({ incarnation: 4, warned: expect.stringContaining("tokens may fall") });
   expect(await restore({}, {})).toEqual({ incarnation: 2, warned: "" });
+});
+
+test("the flags of a restore start a cluster only once", async () => {
+  const record = "restores/local/2.local-1.begun";
+  for (const forgotten of [{ record }, { record, incarnation: 2 }])
+    await expect(restore({}, {}, forgotten)).rejects.toThrow(/only once.*--incarnation 3$/);
+  // A location that could not take the record has the backups of the restored cluster.
+  await expect(restore({}, { incarnations: { local: 2 } }, { incarnation: 2 })).rejects.toThrow(
+    "only once",
+  );
+  expect(await restore({}, {}, { record, incarnation: 3 })).toMatchObject({ incarnation: 3 });
 });
 
 test("a restore warns of the revisions that it cannot keep", async () => {
@@ -51,5 +68,7 @@ test("a backup without versions is refused with the command that reads it", asyn
   const sha256 = createHash("sha256").update(file).digest("hex");
   const times = { transactions: 1, fromMs: 0, toMs: 0 };
   const segments = [{ name: "000001.jsonl.gz", kind: "snapshot", sha256, ...times }] as const;
-  await expect(restore({}, { segments }, file)).rejects.toThrow("use `meridian backup restore`");
+  await expect(restore({}, { segments }, { file })).rejects.toThrow(
+    "use `meridian backup restore`",
+  );
 });

@@ -1,3 +1,5 @@
+import { unconfirmedText } from "@meridian/tree";
+
 /** The conditions on a node that require operator attention. */
 export const alarmKinds = [
   "disk-low",
@@ -16,6 +18,7 @@ export const alarmKinds = [
   "dns-failing",
   "door-failing",
   "reader-slow",
+  "restore-unconfirmed",
   "revisions-dropped",
   "site-slow",
   "store-limited",
@@ -61,6 +64,8 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "revisions-dropped":
       `${node} has dropped old revisions of ${names} for lack of space: ` +
       "compact the store more often, or add disk space and raise `limits.historyBytes`",
+    // All nodes have the same sentence, which `status` then prints once.
+    "restore-unconfirmed": unconfirmedText,
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
     "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,
     "store-limited": `${node} limits ${names}`,

@@ -7,9 +7,10 @@ export function backupStatus(tree: Tree, wallMs: number): IBackupStatus | undefi
   if (backups.length === 0) return undefined;
   const nowMs = Math.floor(wallMs);
   const reports = backups.map(({ report, reportedMs }) => {
-    const { location, path, fault } = report;
+    const { location, path, fault, encryption = "" } = report;
     const silentMs = Math.max(0, Math.floor(nowMs - reportedMs));
-    return { cluster, location, path, fault, silentMs, ageMsMax: backupAgeMsMax(report) };
+    const ageMsMax = backupAgeMsMax(report);
+    return { cluster, location, path, fault, silentMs, ageMsMax, encryption };
   });
   return { reports, zones: tree.backupCoverage(nowMs) };
 }

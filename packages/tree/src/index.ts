@@ -22,6 +22,11 @@ export {
   revocationsPath,
   serialTarget,
 } from "./access/revocations.ts";
+export {
+  refuseUnconfirmed,
+  unconfirmedPath,
+  unconfirmedText,
+} from "./access/unconfirmed-restore.ts";
 export { tokensPath } from "./access/issued-tokens.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";

@@ -1,6 +1,7 @@
 import { globalCluster, isInGroup, zonesPath, ZoneTable } from "@meridian/zones";
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
+import { unconfirmedPath } from "./access/unconfirmed-restore.ts";
 import { Authorities } from "./authority/authorities.ts";
 import { BackupRecords } from "./backups/backup-records.ts";
 import { Absences } from "./zones/absences.ts";
@@ -146,6 +147,8 @@ export class State {
   holding: Holding = new Holding(this.zones, { cluster: "" });
   /** The access rules. If undefined, access is unrestricted. */
   rules: AccessRules | undefined;
+  /** Whether the tree has the record at `unconfirmedPath`. */
+  isUnconfirmed = false;
   /** Nodes that the zone table requires. Clients cannot delete them. */
   fixed: ReadonlySet<string> = new Set();
   /** Paths of ephemeral nodes that must be deleted because their zone is moving to another home. */
@@ -264,6 +267,12 @@ export class State {
     return this.finish(draft, { index, origin, incarnation, timeMs }, index, fenced);
   }
 
+  /** Reads the records that decide which callers are served. */
+  readAccess(): void {
+    this.rules = rulesInForce(this.nodes);
+    this.isUnconfirmed = this.nodes.get(unconfirmedPath) !== undefined;
+  }
+
   /** Turns the changes of a draft into a transaction and updates the state that depends on them. */
   // oxlint-disable-next-line complexity -- every write passes here, so each test saves it a call
   finish(draft: Draft, source: Source, historyIndex: number, result: Result = done): Applied {
@@ -274,7 +283,7 @@ export class State {
     if (draft.storesChanged || draft.zonesChanged) this.stores.review();
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) {
-      this.rules = rulesInForce(this.nodes);
+      this.readAccess();
       this.stores.review();
     }
     if (draft.absencesChanged) this.absences.read();

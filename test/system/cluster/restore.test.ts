@@ -37,18 +37,14 @@ test("no number comes twice, and the etcd door cancels a watch of the lost histo
     async () => (await survivor.status()).leader === "" || undefined,
   );
 
-  const made = await cluster.run(["backup", "create", "--to", store]);
-  expect(made.code).toBe(0);
-  expect(made.stderr).toMatch(/NOT encrypted[^]*without a leader/);
-  for (const name of readdirSync(store, { recursive: true, encoding: "utf8" })) {
-    expect(statSync(join(store, name)).mode & 0o077).toBe(0);
-  }
+  await backUpWithoutLeader(cluster, store);
 
   // Assume that the first history continued for another 100 revisions.
   let seen = (given[0]?.revision ?? 0) + 100;
   for (const incarnation of [2, 3]) {
     await Promise.all(cluster.nodes.map(wipe));
-    for (const node of cluster.nodes) node.start(["--restore", store]);
+    const again = incarnation === 3 ? ["--incarnation", "3"] : [];
+    for (const node of cluster.nodes) node.start(["--restore", store, ...again]);
     given.push(await takeNumbers(cluster));
     expect((await survivor.status()).incarnation).toBe(incarnation);
     expect(await watchAnswers(door, seen + 1)).toContain('"canceled":true');
@@ -73,7 +69,29 @@ test("no number comes twice, and the etcd door cancels a watch of the lost histo
     appliedIndex: 0,
   });
   await startWhileOthersAreDown(cluster, [survivor, ...others]);
+
+  // After another loss, a flag that was left in place rolls nothing back.
+  renameSync(`${store}.away`, store);
+  await Promise.all([survivor, ...others].map(wipe));
+  survivor.start(["--restore", store]);
+  expect(await survivor.ended(30_000)).toBe(8);
+  expect(survivor.output).toContain("--incarnation 4");
 });
+
+async function backUpWithoutLeader(cluster: Cluster, store: string): Promise<void> {
+  const create = ["backup", "create", "--to", store];
+  expect(await cluster.run(create)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("--unencrypted"),
+  });
+  expect(await cluster.run([...create, "--unencrypted"])).toMatchObject({
+    code: 8,
+    stderr: expect.stringContaining("may lack the last acknowledged writes"),
+  });
+  for (const name of readdirSync(store, { recursive: true, encoding: "utf8" })) {
+    expect(statSync(join(store, name)).mode & 0o077).toBe(0);
+  }
+}
 
 /** A node that reaches no peer on its first start learns their incarnation later. */
 async function startWhileOthersAreDown(cluster: Cluster, members: readonly Server[]) {

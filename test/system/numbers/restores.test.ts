@@ -53,10 +53,10 @@ test("numbers grow in repeated restores, in a recovery, and from an older backup
   await platform.must("backup", "create", "--to", at("backups"));
   const older = new Date().toISOString();
   await expectHigherAfter(() => restoreFrom("backups"));
-  await expectHigherAfter(() => restoreFrom("backups"));
+  await expectHigherAfter(() => restoreFrom("backups", "--incarnation", "3"));
   await platform.must("backup", "create", "--to", at("backups"));
   await expectHigherAfter(recover);
-  await expectHigherAfter(() => restoreFrom("backups", "--at", older));
+  await expectHigherAfter(() => restoreFrom("backups", "--at", older, "--incarnation", "5"));
 }, 240_000);
 
 test("a restore that cannot know of an earlier one gets another cluster id", async () => {

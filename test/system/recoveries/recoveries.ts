@@ -168,7 +168,7 @@ async function rebuildRegion(fleet: StarterFleet): Promise<void> {
   await fleet.found(lost);
   await fleet.destroy(lost);
   await fleet.write("global", "meanwhile");
-  await fleet.run("backup create --region us --to copy");
+  await expect(fleet.run("backup create --region us --to copy")).rejects.toThrow("writes of eu");
   fleet.start(lost, "--restore", "copy");
 }
 

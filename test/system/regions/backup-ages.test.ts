@@ -24,5 +24,8 @@ test("a backup names a cluster whose mirror is old", async () => {
   await noted("is complete");
   await platform.server("b").stop();
   await noted("may lack the latest writes of b:");
-  expect((await platform.run(...create("once"))).stderr).toContain("the latest writes of b:");
+  expect(await platform.run(...create("once"))).toMatchObject({
+    code: 8,
+    stderr: expect.stringContaining("the last acknowledged writes of b:"),
+  });
 });

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 
 import { endpointsOf, writeConfigs } from "../../compatibility/nodes.ts";
 import { until } from "../support/condition.ts";
-import { meridianOk } from "../support/program.ts";
+import { meridian } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
@@ -52,7 +52,11 @@ test("it does not begin anew beside copies of its data, and comes back from one"
 
   const backup = join(scratch.path, "copy");
   const environment = { MERIDIAN_ENDPOINTS: endpointsOf("us-west", port).join(",") };
-  await meridianOk(["backup", "create", "--region", "us-west", "--to", backup], { environment });
+  const create = ["backup", "create", "--region", "us-west", "--to", backup];
+  expect(await meridian(create, { environment })).toMatchObject({
+    code: 8,
+    stderr: expect.stringContaining("may lack the last acknowledged writes of eu-west"),
+  });
   await using third = start("--restore", backup);
   await using after = await clientIn("eu-west");
   expect(await after.get(`${home}/n49`)).toMatchObject({ text: "49" });

@@ -68,6 +68,9 @@ test("neither a region nor the global tier goes back to its older zones", async 
   await ok("zone put /strict/orders --consistency regional --home a");
   await ok("put /strict/orders/1 kept");
   await restore(g, grown);
+  expect(await g.ended(30_000)).toBe(8);
+  expect(g.output).toMatch(/the mirror of global in a is newer.*--without a/);
+  g.start(["--restore", grown, "--without", "a"]);
   await ok("put /strict/3 x");
   await ok("get /strict/3 --consistency eventual");
   await ok("get /strict/orders/1", "kept");

@@ -50,7 +50,7 @@ test("each zone stays in its region, and a home refuses a backup without it", as
   await restoreFromAll(port, () => backup("restore", "--to", placeOf("{region}")));
   await lose(first);
 
-  const home = ["server", "--config", join(scratch.path, "eu-west-1.yaml")];
+  const home = ["server", "--config", join(scratch.path, "eu-west-1.yaml"), "--without", "global"];
   const refused = await meridian([...home, "--restore", placeOf("one")]);
   expect([refused.code, refused.stderr]).toEqual([
     8,

@@ -59,5 +59,7 @@ test("without a quorum, tables and backups say that they may be outdated", async
   for (const words of [["topology"], ["group", "ls"], ["quota", "ls"]])
     expect(await stderrOf(...words)).toContain("may be outdated");
   const to = join(platform.scratch.path, "backup");
-  expect(await stderrOf("backup", "create", "--to", to)).toContain("without a leader");
+  await expect(platform.must("backup", "create", "--to", to)).rejects.toThrow(
+    "may lack the last acknowledged writes of global",
+  );
 });

@@ -23,7 +23,10 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- with $backup.key }}
+{{- /* Helm reads an unquoted off as false. */}}
+{{- $isPlain := has (toString $backup.key) (list "off" "false") }}
+{{- $key := ternary "" $backup.key $isPlain }}
+{{- with $key }}
 {{- $mounted := list }}
 {{- range $container.volumeMounts }}
 {{- $mounted = append $mounted .mountPath }}
@@ -32,11 +35,14 @@
 {{- fail "no Secret is mounted for backup.key: set it in the fleet file, and run `meridian fleet render --format helm` again" }}
 {{- end }}
 {{- end }}
-{{- range $flag := list (list "--to" $backup.to) (list "--key" $backup.key) (list "--keep" $backup.keep) (list "--report-every" $backup.reportEvery) }}
+{{- range $flag := list (list "--to" $backup.to) (list "--key" $key) (list "--keep" $backup.keep) (list "--report-every" $backup.reportEvery) }}
 {{- with last $flag }}
 {{- /* The kubelet substitutes variables after a single dollar sign. */}}
 {{- $_ := set $container "args" (concat $container.args (list (first $flag) (replace "$" "$$" .))) }}
 {{- end }}
+{{- end }}
+{{- if $isPlain }}
+{{- $_ := set $container "args" (append $container.args "--unencrypted") }}
 {{- end }}
 {{- if hasPrefix "/" $backup.to }}
 {{- $mount := dict "name" "backups" "mountPath" (dir (regexReplaceAll "\\{region\\}.*$" $backup.to "x")) }}

@@ -58,6 +58,26 @@ export function backupFindings({ reports, zones }: IBackupStatus): readonly Find
   return [...[...groups.values()].map(problemOf), ...untold.flatMap(noticesOf)];
 }
 
+/** The backups that store as plain text what the nodes encrypt, or that do not tell. */
+export function plainBackups(
+  { reports }: IBackupStatus,
+  { nodes }: FleetStatus,
+): readonly Finding[] {
+  if (!nodes.some(({ status }) => status?.encrypted)) return [];
+  return reports.flatMap(({ cluster, location, encryption }) => {
+    if (encryption === "on") return [];
+    const state =
+      encryption === "off"
+        ? "is plain text, but the nodes encrypt their data: give its agent a key and a new location"
+        : "may be plain text, but the nodes encrypt their data: upgrade its agent";
+    return notice(
+      "open",
+      cluster,
+      `the backup of ${cluster}${location && ` to ${location}`} ${state}`,
+    );
+  });
+}
+
 function problemOf(zones: readonly [IZoneBackup, ...IZoneBackup[]]): Finding {
   const [{ cluster, state, location, cause }] = zones;
   const names = zones.map(({ prefix, store }) => (store === "" ? prefix : `store ${store}`));

@@ -2,7 +2,7 @@ import type { StoreHealth } from "@meridian/control/health";
 import type { IBackupStatus } from "@meridian/wire";
 import { backendRoots } from "../backend-roots.ts";
 import type { FleetStatus } from "../fleet-status.ts";
-import { backupFindings } from "./backup-health.ts";
+import { backupFindings, plainBackups } from "./backup-health.ts";
 import type { ClusterHealth } from "./cluster-health.ts";
 import {
   durationText,
@@ -73,6 +73,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...absentRegions(fleet),
     ...ofNodes.filter(({ kind }) => kind !== "alarm"),
     ...(parts.backups === undefined ? [] : backupFindings(parts.backups)),
+    ...(parts.backups === undefined ? [] : plainBackups(parts.backups, fleet)),
     ...movedAuthorities(fleet),
     ...upgrades(fleet),
     ...openNodes(fleet),

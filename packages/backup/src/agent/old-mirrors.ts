@@ -1,9 +1,7 @@
-import type { FleetStatus } from "@meridian/admin";
-
 /** A mirror is reported once it is older than a failover of its origin would make it. */
 const ageMsMax = 10_000;
 
-/** Tells when a backup is taken from mirrors that lag, once for each time that one falls behind. */
+/** Tells when an agent follows mirrors that lag, once for each time that one falls behind. */
 export class OldMirrors {
   readonly #region: string;
   readonly #note: (text: string) => void;
@@ -12,12 +10,6 @@ export class OldMirrors {
   constructor(region: string, note: (text: string) => void) {
     this.#note = note;
     this.#region = region;
-  }
-
-  /** Takes the ages that the region's leader has reported before the backup. */
-  begin({ nodes, clusters }: FleetStatus): void {
-    const leader = nodes.find(({ node }) => node === clusters[this.#region]?.leader);
-    this.take(new Map(leader?.status?.mirrors.map((it) => [it.origin, it.stalenessMs])));
   }
 
   /** Takes the ages of a bookmark, by origin. */

@@ -1,3 +1,4 @@
+import type { FleetStatus } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { Delays } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
@@ -11,9 +12,10 @@ import { Faults } from "./faults.ts";
 import { LocationError } from "./location-error.ts";
 import type { NodeList } from "./node-list.ts";
 import { OtherHistoryError, refuseOtherHistory } from "./other-history.ts";
-import { backUpPart, missingPath, noteOf, warnOfPlainText } from "./part-backup.ts";
+import { backUpPart, missingPath, noteOf } from "./part-backup.ts";
 import { reportRegularly, type Subject } from "./part-reports.ts";
 import type { Part } from "./parts.ts";
+import { PlainTextError, refusePlainText } from "./plain-text.ts";
 import { isRefusal, reasonOf } from "./refusal.ts";
 import { Restarts } from "./restarts.ts";
 import { Retention, type Series } from "./retention.ts";
@@ -119,6 +121,11 @@ export class PartAgent {
       onLoss: (file: string) => {
         this.#fail(new LocationError(`${this.#store?.location}/${file} is missing or damaged`));
       },
+      // The nodes may begin to encrypt while the backup runs.
+      onLook: (fleet: FleetStatus) => {
+        const refusal = refusePlainText(this.#context.options, fleet);
+        if (refusal !== undefined) this.#fail(refusal);
+      },
     };
     const [outcome] = await Promise.all([
       this.#persist(),
@@ -152,7 +159,7 @@ export class PartAgent {
         if (made !== undefined) return { made };
       } catch (error) {
         if (signal.aborted) return error instanceof LocationError ? { error } : {};
-        const isFinal = error instanceof OtherHistoryError;
+        const isFinal = error instanceof OtherHistoryError || error instanceof PlainTextError;
         this.#refusal = isFinal || isRefusal(error) ? error : undefined;
         this.#faults.keep("backup", reasonOf(error));
         if (this.isRefused) onRefused();
@@ -212,7 +219,8 @@ export class PartAgent {
     const { world, list, options } = this.#context;
     const { client, path, claim, over } = tenure;
     const [fleet] = await Promise.all([list.look(), this.#warnOfTypo(client)]);
-    if (this.#epoch === 0) warnOfPlainText({ note: this.#note }, options, fleet);
+    const refusal = refusePlainText(options, fleet);
+    if (refusal !== undefined) throw refusal;
     const write: BackupStore["write"] = async (name, content) => {
       // An agent that was replaced still finishes its own backup.
       if (!(await claim.isHeld())) over.abort();

@@ -9,7 +9,7 @@ import { homesOf } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import { OldMirrors } from "./old-mirrors.ts";
 import type { Part } from "./parts.ts";
-import { type BackupOptions, type BackupWorld, type FinishedBackup, onceEach } from "./world.ts";
+import { type BackupWorld, type FinishedBackup, onceEach } from "./world.ts";
 
 /** The source and the destination of one part. */
 export interface PartSource {
@@ -44,8 +44,7 @@ export async function backUpPart(
     return lacks;
   };
   const region = cluster ?? client.region;
-  const mirrors = cluster === undefined ? new OldMirrors(region, world.note) : undefined;
-  mirrors?.begin(fleet);
+  const mirrors = follow && cluster === undefined ? new OldMirrors(region, world.note) : undefined;
   const manifest = await createBackup(client, store, {
     ...options,
     ...originOf(fleet, region, cluster, follow),
@@ -77,16 +76,6 @@ export async function backUpPart(
 /** Returns a function for notes that names a part's cluster. */
 export function noteOf(world: BackupWorld, { cluster }: Part): (text: string) => void {
   return (text) => world.note(cluster === undefined ? text : `${cluster}: ${text}`);
-}
-
-/** Warns if the backup is plain text although the nodes encrypt their data. */
-export function warnOfPlainText(
-  world: Pick<BackupWorld, "note">,
-  { isEncrypted }: BackupOptions,
-  { nodes }: FleetStatus,
-): void {
-  if (isEncrypted !== false || !nodes.some(({ status }) => status?.encrypted === true)) return;
-  world.note("the nodes encrypt their data, but this backup is NOT encrypted; pass --key FILE");
 }
 
 /** Returns NO_NODE if a path does not exist, since a typo would produce an empty backup. */

@@ -1,8 +1,10 @@
+import type { FleetStatus } from "@meridian/admin";
 import type { BackupStore } from "../store/store.ts";
 import type { Catalog } from "./catalog.ts";
 import type { Faults } from "./faults.ts";
 import type { NodeList } from "./node-list.ts";
 import { clustersOf, type Part } from "./parts.ts";
+import { encryptionOf } from "./plain-text.ts";
 import { reasonOf } from "./refusal.ts";
 import { Reporter, reportMsDefault } from "./reporter.ts";
 import { isForeign, savedZones } from "./saved-zones.ts";
@@ -29,6 +31,8 @@ interface ReportContext {
   readonly subject: () => Subject | undefined;
   /** Called with a file of the running backup that is missing or damaged. */
   readonly onLoss: (file: string) => void;
+  /** Called with the status of the nodes that precedes each report. */
+  readonly onLook: (fleet: FleetStatus) => void;
 }
 
 const tickMs = 1_000;
@@ -39,7 +43,12 @@ const listingMsMax = 5_000;
 export async function reportRegularly(context: ReportContext, signal: AbortSignal): Promise<void> {
   const { world, options, list, catalog, faults } = context;
   const { path, reportMs = reportMsDefault } = options;
-  const reporter = new Reporter(world, reportMs, (cluster) => list.look(cluster));
+  const reporter = new Reporter(world, reportMs, async (cluster) => {
+    const fleet = await list.look(cluster);
+    context.onLook(fleet);
+    return fleet;
+  });
+  const encryption = encryptionOf(options);
   const sending = new Set<Promise<unknown>>();
   // A new snapshot is news only if it lacks other zones, so that renewals cost no log entry.
   const newsOf = ({ epoch }: Subject): string =>
@@ -62,7 +71,7 @@ export async function reportRegularly(context: ReportContext, signal: AbortSigna
       }
       const contentFor = (incarnation: number) => {
         const zones = savedZones(holdings, cluster, incarnation);
-        return { location: store.location, path, fault: faults.worst, zones };
+        return { location: store.location, path, fault: faults.worst, zones, encryption };
       };
       const sent = reporter.send({ ...part, cluster }, contentFor, newsOf(subject));
       sending.add(sent);

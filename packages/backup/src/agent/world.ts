@@ -49,8 +49,10 @@ export interface BackupOptions {
   readonly isOfAll: boolean;
   /** With `isOfAll`, backs up only the clusters that have a voter in this region. */
   readonly onlyRegion?: string | undefined;
-  /** False if the location is plain text, which earns a warning if the nodes encrypt. */
+  /** Whether the locations encrypt their files. */
   readonly isEncrypted?: boolean | undefined;
+  /** Whether the operator accepts a plain-text backup of nodes that encrypt their data. */
+  readonly allowsPlainText?: boolean | undefined;
   /**
    * Interval between the reports to a cluster; by default a minute. A single backup reports only
    * if this is set, and so promises that another one follows within this time.
@@ -74,6 +76,8 @@ export interface AgentOptions extends BackupOptions {
 export interface FinishedBackup {
   readonly manifest: Manifest;
   readonly lacks: readonly Lack[];
+  /** For a single backup, the clusters whose last acknowledged writes it may lack. */
+  readonly lagging?: readonly string[];
 }
 
 /** How one location's backup has ended. An agent that was waiting has no backup and no error. */

@@ -26,6 +26,8 @@ interface StartRequest {
   readonly store: BackupStore;
   readonly cluster: string;
   readonly moment: Moment;
+  /** The clusters whose locations do not count. */
+  readonly without: readonly string[];
   readonly warn: (text: string) => void;
 }
 
@@ -37,7 +39,8 @@ const runningLagMs = 60_000;
 /**
  * Chooses the backup from which a cluster starts, in its own location. With `regionMark`, it reads
  * the manifests of the other locations too, as `backup ls` does.
- * @throws {OperatorError} INCOMPLETE if another location has a later state of one of its zones.
+ * @throws {OperatorError} INCOMPLETE if another location has a later state of one of its zones, or
+ * cannot be read.
  */
 export async function chooseStart(
   request: StartRequest,
@@ -45,7 +48,8 @@ export async function chooseStart(
   const { to, store, cluster, moment, warn } = request;
   const { location } = store;
   const own = await backupsIn(store);
-  const all = [...own, ...(await backupsBeside(request, own))];
+  const { backups, unseen } = await backupsBeside(request, own);
+  const all = [...own, ...backups];
   all.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
   const states = zoneStates(all, typeof moment === "number" ? moment : Infinity);
   const { choice, later, missed } = await startOf(cluster, own, states, moment);
@@ -60,6 +64,9 @@ export async function chooseStart(
     throw new OperatorError("INCOMPLETE", `${missedInWords(missed, choice, location)}. ${remedy}`);
   }
   if (choice === undefined) throw noStart(own, location);
+  // No other location can have more than the moment that was asked for.
+  const isExact = typeof moment === "string" || choice.atMs >= moment;
+  if (unseen.length > 0 && !isExact) throw unseenLocations(to, unseen);
   const { manifest } = choice;
   const alternative = () => alternativeTo(choice, all, { cluster });
   if (!manifest.isWhole) throw usageError(`${manifest.id} is incomplete: it was interrupted`);
@@ -98,28 +105,34 @@ export async function refusedStarts(
   return refused;
 }
 
-/** A residency or a key may keep a node from the other locations, so they are not required. */
+/** The backups in the other clusters' locations, and the clusters whose locations are not seen. */
 async function backupsBeside(
-  { to, key, cluster, warn }: StartRequest,
+  { to, key, cluster, without, warn }: StartRequest,
   own: readonly Backup[],
-): Promise<readonly Backup[]> {
-  if (!to.includes(regionMark)) return [];
-  const known = own.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
+): Promise<{ readonly backups: readonly Backup[]; readonly unseen: readonly string[] }> {
+  if (!to.includes(regionMark)) return { backups: [], unseen: [] };
+  const except = [cluster, ...without];
+  const named = own.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
+  const known = [...new Set(named)].filter((other) => !except.includes(other));
   try {
-    const options = { to, key, timeout: silenceMs, except: cluster };
+    const options = { to, key, timeout: silenceMs, except };
     const { backups, places, unread } = await readLocations(options, known, warn);
-    for (const other of new Set(known)) {
-      const location = to.replaceAll(regionMark, other);
-      const isTold = other === cluster || unread.some((it) => it.location === location);
-      if (!isTold && !places.has(other))
-        warn(`this node sees no backups in ${location}, which may have later states`);
-    }
-    return backups;
+    const absent = known.filter((other) => !places.has(other));
+    return { backups, unseen: [...new Set([...absent, ...unread.map((it) => it.cluster)])] };
   } catch (error) {
-    const { message } = failureOf(error);
-    warn(`the other locations cannot be read, and may have later states: ${message}`);
-    return [];
+    warn(`the other locations cannot be read: ${failureOf(error).message}`);
+    return { backups: [], unseen: known };
   }
+}
+
+/** A residency or a key may keep a node from a location, but only the operator knows that. */
+function unseenLocations(to: string, clusters: readonly string[]): OperatorError {
+  const locations = clusters.map((cluster) => to.replaceAll(regionMark, cluster)).join(", ");
+  const flags = clusters.map((cluster) => `--without ${cluster}`).join(" ");
+  const message =
+    `this node can read no backups in ${locations}, which may have a later state. ` +
+    `Give it access, or add ${flags} to start from its own location's state`;
+  return new OperatorError("INCOMPLETE", message);
 }
 
 function noStart(own: readonly Backup[], location: string): Error {

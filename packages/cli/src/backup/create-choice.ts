@@ -8,6 +8,8 @@ export interface CreateChoice extends DataOptions {
   readonly to: string;
   /** File with the backup encryption key. It may contain `regionMark` if `to` does. */
   readonly key?: string | undefined;
+  /** Permits a backup without `key` although the nodes encrypt their data. */
+  readonly unencrypted?: true;
   readonly path: string;
   readonly follow?: true;
   /** With `follow`, the interval between snapshots in milliseconds. */
@@ -29,6 +31,8 @@ export function checkChoice(choice: CreateChoice): void {
   if (mistyped !== undefined) {
     throw usageError(`${mistyped} in --to is not a placeholder: write ${regionMark}`);
   }
+  if (choice.key !== undefined && choice.unencrypted)
+    throw usageError("--unencrypted contradicts --key: give only one");
   if (renew !== undefined && follow !== true) throw usageError("--renew requires --follow");
   if (keep !== undefined && follow !== true) {
     throw usageError(

@@ -6,14 +6,14 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { jsonOf, noteLeaderless } from "./backup.ts";
+import { jsonOf } from "./backup.ts";
 import { checkChoice, type CreateChoice, named } from "./create-choice.ts";
 import { regionMark } from "./source.ts";
 import { worldOf } from "./world.ts";
 
 /**
  * `meridian backup create`: takes a snapshot and, with `--follow`, records every later change.
- * Exits with code 8 if the backup is incomplete.
+ * Exits with code 8 if the backup is incomplete, or may lack acknowledged writes.
  */
 export async function create(choice: CreateChoice): Promise<ExitCode> {
   checkChoice(choice);
@@ -24,7 +24,8 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => controller.abort());
   const world = await worldOf(choice);
   const isOfAll = to.includes(regionMark);
-  const options = { path, isOfAll, onlyRegion, reportMs, isEncrypted: key !== undefined, signal };
+  const encryption = { isEncrypted: key !== undefined, allowsPlainText: choice.unencrypted };
+  const options = { path, isOfAll, onlyRegion, reportMs, ...encryption, signal };
   const results = choice.follow
     ? await runAgent(world, { ...options, renewMs: choice.renew, keepMs: choice.keep })
     : await backUpOnce(
@@ -32,7 +33,6 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
         { ...options, silenceMsMax: choice.timeout },
         await lookAtFleet(choice),
       );
-  for (const { made } of results) if (made) noteLeaderless(made.manifest);
   await (isOfAll ? printAll(choice, results) : printOne(choice, results[0]));
   return results.every(isSound) ? exitCodes.ok : exitCodes.partial;
 }
@@ -62,9 +62,9 @@ async function printAll(choice: CreateChoice, results: readonly PartResult[]): P
 
 function isSound({ made, error }: PartResult): boolean {
   if (made === undefined) return error === undefined;
-  return made.manifest.isWhole && made.lacks.length === 0;
+  return made.manifest.isWhole && made.lacks.length === 0 && !made.lagging?.length;
 }
 
-function madeJson({ manifest, lacks }: FinishedBackup): object {
-  return { ...jsonOf(manifest), lacks, leftOut: lacks.map(({ path }) => path) };
+function madeJson({ manifest, lacks, lagging = [] }: FinishedBackup): object {
+  return { ...jsonOf(manifest), lacks, lagging, leftOut: lacks.map(({ path }) => path) };
 }

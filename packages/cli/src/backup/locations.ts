@@ -8,7 +8,8 @@ import {
 } from "@meridian/backup";
 import { durationText } from "@meridian/input";
 
-import { usageError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
+import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { note } from "../output/print.ts";
 import { backupsIn, openLocation, regionMark } from "./source.ts";
@@ -19,8 +20,8 @@ interface LocationOptions {
   readonly key?: string | undefined;
   /** Time limit for a response of a location, in milliseconds. */
   readonly timeout?: number | undefined;
-  /** A cluster whose location is left out. */
-  readonly except?: string;
+  /** The clusters whose locations are left out. */
+  readonly except?: readonly string[];
 }
 
 /** The locations that a command has read. */
@@ -30,7 +31,7 @@ export interface Locations {
   /** Their backups, oldest first. */
   readonly backups: readonly Backup[];
   /** The locations that could not be read. Each has been noted. */
-  readonly unread: readonly { readonly location: string; readonly reason: string }[];
+  readonly unread: readonly Readonly<Record<"cluster" | "location" | "reason", string>>[];
 }
 
 /**
@@ -52,8 +53,8 @@ export async function readLocations(
   }
   const places = new Map<string, BackupStore>();
   const backups: Backup[] = [];
-  const failures: { readonly location: string; readonly error: unknown }[] = [];
-  const tried = new Set([except]);
+  const failures: { readonly cluster: string; readonly error: unknown }[] = [];
+  const tried = new Set(except);
   const read = async (clusters: readonly string[]): Promise<void> => {
     for (const cluster of await findLocations(to, clusters, options)) {
       if (tried.has(cluster)) continue;
@@ -64,7 +65,7 @@ export async function readLocations(
         backups.push(...(await backupsIn(store)));
         places.set(cluster, store);
       } catch (error) {
-        failures.push({ location, error });
+        failures.push({ cluster, error });
       }
     }
   };
@@ -73,7 +74,8 @@ export async function readLocations(
   if (named.some((cluster) => !tried.has(cluster))) await read(named);
   if (places.size === 0 && failures[0] !== undefined) throw failures[0].error;
   const unread = failures.map((it) => ({
-    location: it.location,
+    cluster: it.cluster,
+    location: to.replaceAll(regionMark, it.cluster),
     reason: failureOf(it.error).message,
   }));
   for (const { location, reason } of unread)
@@ -111,8 +113,29 @@ export function noteMoment(
   if (replaced) note(replacementInWords(replaced));
 }
 
-/** Warns that a restore takes the last state of something that has since left the backups. */
-export function noteLeft(what: string, cause: string | undefined): void {
-  if (cause === undefined) return;
-  note(`${what} has a later state that is in no backup here: ${gapCauses[cause] ?? cause}`);
+/**
+ * Checks a restore of something that has left the backups, and so has a later state elsewhere.
+ * @throws {CommandError} unless the operator has named the moment.
+ */
+export function checkLeft(what: string, { leftBy, asked, atMs }: Choice): void {
+  if (leftBy === undefined) return;
+  const cause = gapCauses[leftBy] ?? leftBy;
+  const fact = `${what} has a later state that is in no backup here: ${cause}`;
+  if (asked !== Infinity) return note(fact);
+  const remedy =
+    "Give the location that has it, or restore the older state with " +
+    `--at ${new Date(atMs).toISOString()}`;
+  throw new CommandError(exitCodes.partial, "INCOMPLETE", `${fact}. ${remedy}`);
+}
+
+/**
+ * Checks a restore of the latest state, which a location that was not read may have.
+ * @throws {CommandError} if there is such a location.
+ */
+export function checkAllRead({ unread }: Pick<Locations, "unread">): void {
+  if (unread.length === 0) return;
+  const message =
+    `the latest state is not known without ${unread.map((it) => it.location).join(", ")}: ` +
+    "mend that, or name the state with --at, or with the location of one cluster";
+  throw new CommandError(exitCodes.partial, "INCOMPLETE", message);
 }

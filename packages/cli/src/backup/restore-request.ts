@@ -13,12 +13,12 @@ export interface RestoreOptions {
   readonly incarnation?: number | undefined;
   /** File with the backup encryption key. */
   readonly key?: string | undefined;
-  /** Zones that may be missing from the backup, and so start empty. */
+  /** Zones that may be missing from the backup, and clusters that the restore does without. */
   readonly without?: readonly string[] | undefined;
 }
 
-/** Builds the request that a node without data uses to find its backup. */
-export function restoreRequest(options: RestoreOptions): RestoreRequest {
+/** Builds the request that a node without data uses to find its backup, until `signal` aborts. */
+export function restoreRequest(options: RestoreOptions, signal: AbortSignal): RestoreRequest {
   const { restore, key, incarnation, without = [] } = options;
   const moment = sharedMomentOf(options.at);
   return {
@@ -26,8 +26,8 @@ export function restoreRequest(options: RestoreOptions): RestoreRequest {
       openLocation(restore.replaceAll(regionMark, cluster), key?.replaceAll(regionMark, cluster)),
     async choose(store, cluster, warn) {
       const { chooseStart } = await import("./cluster-start.ts");
-      const choice = await chooseStart({ to: restore, key, store, cluster, moment, warn });
-      return { ...choice, incarnation, without };
+      const choice = await chooseStart({ to: restore, key, store, cluster, moment, without, warn });
+      return { ...choice, incarnation, without, signal };
     },
   };
 }

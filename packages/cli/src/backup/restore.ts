@@ -37,7 +37,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { differenceInWords, readingOptions, retire } from "../fleet/store-sending.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { countRestore, noteLeaderless } from "./backup.ts";
-import { backupsNamed, noteLeft, noteMoment, readLocations } from "./locations.ts";
+import { backupsNamed, checkAllRead, checkLeft, noteMoment, readLocations } from "./locations.ts";
 import { momentOf, noBackup } from "./source.ts";
 import { confirmedSender, replaceableStores } from "./store-replacement.ts";
 
@@ -62,6 +62,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     );
   const moment = momentOf(choice.at);
   const { backups, unread } = await readLocations(choice);
+  if (id === undefined && moment === Infinity) checkAllRead({ unread });
   const sources = await sourcesOf(backupsNamed(backups, id, choice.to), backups, moment, choice);
   return await withMeridian(choice, async (meridian) => {
     const present = (await visibleStores(meridian)) ?? [];
@@ -133,6 +134,7 @@ async function sourcesOf(
 ): Promise<readonly [Source, ...Source[]]> {
   const sources: Source[] = [];
   for (const share of await planRestore(named, path, moment)) {
+    checkLeft(path, share);
     const backup = await BackupMoment.of(share, all);
     if (backup.fault !== undefined && partial !== true) {
       const other = await alternativeTo(share, all, { path: share.roots[0] ?? path });
@@ -170,7 +172,6 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
   const lacks = found.lacks.filter((lack) => has(lack.path));
   for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
   noteLeaderless(manifest);
-  noteLeft(path, source.leftBy);
   const chosen = found.chosen.filter((node) => has(node.path));
   const replaceable = replaceableStores(
     saved.filter(({ root }) => stores.claims(root)),

@@ -107,12 +107,13 @@ function addServer(program: Command): void {
     )
     .option(
       "--incarnation <n>",
-      "with --restore: number of the new incarnation (default: the next unused one)",
+      "with --restore: number of the new incarnation; required from the second restore on",
       wholeNumber(2, 2 ** 10),
     )
     .option(
-      "--without <zone>",
-      "with --restore: zone that may start without its data (repeatable)",
+      "--without <zone|cluster>",
+      "with --restore: zone that may start empty, or cluster whose zone table, mirror and " +
+        "backups are not required (repeatable)",
       collect,
     )
     .addHelpText(

@@ -12,7 +12,13 @@ import type { Meridian } from "@meridian/client";
 import { anotherStore, isSameStore } from "@meridian/migrate/restore";
 
 import { countRestore, noteLeaderless } from "../backup/backup.ts";
-import { backupsNamed, noteLeft, noteMoment, readLocations } from "../backup/locations.ts";
+import {
+  backupsNamed,
+  checkAllRead,
+  checkLeft,
+  noteMoment,
+  readLocations,
+} from "../backup/locations.ts";
 import { momentOf } from "../backup/source.ts";
 import type { DataOptions } from "../data/options.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -72,9 +78,11 @@ async function readBackup(
   const [target, running] = [name, fromStore].map((one) => present.find((it) => it.name === one));
   const moment = momentOf(at);
   const homes = present.map(({ home }) => home);
-  const { backups } = await readLocations({ to: from, key, timeout }, homes);
+  const { backups, unread } = await readLocations({ to: from, key, timeout }, homes);
+  if (moment === Infinity) checkAllRead({ unread });
   const all = backupsNamed(backups, undefined, from);
   const backup = await BackupMoment.find(all, running ?? { name: fromStore }, moment);
+  if (backup.choice !== undefined) checkLeft(`store ${fromStore}`, backup.choice);
   const { manifest, location } = backup;
   const chosen = { store: location, manifest };
   noteLeaderless(manifest);
@@ -87,7 +95,6 @@ async function readBackup(
   const margins = isSuccessor ? await countRestore([chosen]) : Number(!isSame);
   const content = await backup.contentOf(saved, { ...readingOptions(options), margins });
   noteMoment(`store ${fromStore}`, { ...backup.choice, ...chosen }, content.atMs);
-  noteLeft(`store ${fromStore}`, backup.choice?.leftBy);
   return { ...content, backup: manifest.id };
 }
 

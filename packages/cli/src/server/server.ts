@@ -86,11 +86,13 @@ async function runNodes(
   { restore, onStarted = () => {} }: RunOptions,
 ): Promise<number> {
   refuseDoubles(configs);
-  const request = restore && restoreRequest(restore);
+  const impatience = new AbortController();
+  const request = restore && restoreRequest(restore, impatience.signal);
   const directories = configs.flatMap(({ data }) => data ?? []);
   const missing = directories.filter((each) => !existsSync(each));
   for (const each of directories) makeDirectory(each);
-  const stopped = stopRequest();
+  // A node that is restored may be waiting for another cluster.
+  const stopped = stopRequest().then(() => impatience.abort());
   const starting = configs.map((config) =>
     request === undefined ? startConfigured(config) : startRestored(config, request),
   );
@@ -98,6 +100,7 @@ async function runNodes(
     await Promise.all(starting);
   } catch (error) {
     const exitCode = told(error);
+    impatience.abort();
     await close(await settled(starting));
     for (const each of missing) removeEmpty(each);
     return exitCode;

@@ -41,10 +41,11 @@ test("a refused moment is answered with the choices", () => {
 test("only nodes, which start at different times, refuse a relative moment", () => {
   stopClockAt("2026-12-20T10:00:00Z");
   expect(momentOf("10m ago")).toBe(Date.UTC(2026, 11, 20, 9, 50));
-  expect(() => restoreRequest({ restore: "backups", at: "10m ago" })).toThrow(
+  const { signal } = new AbortController();
+  expect(() => restoreRequest({ restore: "backups", at: "10m ago" }, signal)).toThrow(
     "give every node --at 2026-12-20T09:50:00.000Z",
   );
-  expect(() => restoreRequest({ restore: "backups", at: "@1797760200" })).not.toThrow();
+  expect(() => restoreRequest({ restore: "backups", at: "@1797760200" }, signal)).not.toThrow();
 });
 
 test("a flag for an age takes a moment too, and its plain numbers stay milliseconds", () => {

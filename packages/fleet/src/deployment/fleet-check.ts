@@ -4,7 +4,7 @@ import { readPem, type Remark } from "@meridian/input";
 import { identityFault } from "@meridian/security";
 import { missingChoices, type NodeConfig, unmatchedNames } from "@meridian/server/config";
 
-import { backupFaults } from "./backup/rules.ts";
+import { backupChoices, backupFaults } from "./backup/rules.ts";
 import {
   errorAt,
   type Fleet,
@@ -47,6 +47,7 @@ export async function checkFleet(
   );
   const faults = [
     ...ofNodes.flat(),
+    ...backupChoices(fleet, configs),
     ...backupFaults(fleet, configs),
     ...(impossibleStores(fleet)?.problems ?? []),
   ];

@@ -20,7 +20,7 @@ import {
 } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
-import { backupFaults, backupWarnings } from "./backup/rules.ts";
+import { backupFaults } from "./backup/rules.ts";
 import { doorWarnings } from "./door-warnings.ts";
 import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fleet-schema.ts";
 import { filesOf } from "./footprint.ts";
@@ -122,11 +122,7 @@ export function impossibleStores(fleet: Fleet): ConfigError | undefined {
 /** Returns a line for each likely mistake in a valid fleet file, with its position. */
 export function warningsOf(fleet: Fleet): readonly string[] {
   const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
-  const remarks = [
-    ...unknownPlaceholders(fleet.document),
-    ...backupWarnings(fleet, configs),
-    ...doorWarnings(configs),
-  ];
+  const remarks = [...unknownPlaceholders(fleet.document), ...doorWarnings(configs)];
   const { groups, zones } = fleet.document;
   // A list without `/` was probably meant to add the zones of groups to the defaults.
   if (groups !== undefined && zones?.some(({ prefix }) => prefix === "/") === false) {

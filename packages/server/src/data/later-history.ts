@@ -12,17 +12,17 @@ import {
   tokensPath,
   storesPath,
   type Tree,
+  unconfirmedPath,
   zonesPath,
-  type ZoneTable,
 } from "@meridian/tree";
 import type { IChange } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { clusterOf, tierOf } from "../config/role.ts";
+import { clusterOf } from "../config/role.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import { Channels } from "../node/channels.ts";
-import { furthestOf, type MirrorPosition, statusOfOtherClusters } from "../node/other-clusters.ts";
+import { type MirrorPosition, mirrorsIn, statusOfOtherClusters } from "../node/other-clusters.ts";
 import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
 import { readTable } from "./table-read.ts";
@@ -31,6 +31,8 @@ import { readTable } from "./table-read.ts";
 export interface LaterHistory {
   /** The most advanced mirror of the cluster, or undefined if no responding region has one. */
   readonly mirror: MirrorPosition | undefined;
+  /** The mirror at each responding member of those regions. */
+  readonly mirrors: readonly MirrorPosition[];
   /** Paths of the tables that were adopted, each with the index of its last write. */
   readonly tables: readonly { readonly path: string; readonly index: number }[];
   /** Regions that did not respond. */
@@ -57,50 +59,18 @@ export async function catchUpOnTables(
     const global = isGroup ? config.global : [];
     const others = await statusOfOtherClusters({ ...config, global }, channels.to);
     const silent = [...others].flatMap(([region, answers]) => (answers.length > 0 ? [] : [region]));
-    const mirror = furthestOf(others, config);
+    const mirrors = mirrorsIn(others, config);
+    const [mirror] = mirrors;
     if (!isGroup && tree.ownership(zonesPath).cluster !== clusterOf(config))
-      return { mirror, tables: [], silent };
+      return { mirror, mirrors, tables: [], silent };
     const handed = isGroup ? undefined : await handedOver(config, channels);
-    const keeper = others.get(globalCluster)?.find((it) => it.state === "leader" && it.znodes > 1);
+    const led = others.get(globalCluster)?.filter((it) => it.leader !== "" && it.znodes > 1);
+    const keeper = led?.find((it) => it.state === "leader") ?? led?.[0];
     const holder = (keeper ?? mirror)?.node;
     const newer = handed ? [handed] : await newerTables(config, channels, tree, holder);
     for (const change of newer) tree.mirrorSeed([decodeChange(change)]);
     const tables = newer.map(({ path, stat }) => ({ path, index: stat?.mzxid ?? 0 }));
-    return { mirror, tables, silent };
-  } finally {
-    channels.close();
-    tls?.close();
-  }
-}
-
-/**
- * For a region that is restored, the newest zone table of the global tier's voters. Undefined for
- * other clusters and, with a warning, if no voter that has a table responds.
- */
-export async function tableOfTier(
-  config: NodeConfig,
-  tree: Tree,
-  log: Log,
-): Promise<ZoneTable | undefined> {
-  if (config.global.length === 0 || tierOf(config.role) !== "regional") return undefined;
-  const tls = await certificatesOf(config, log);
-  const channels = new Channels(tls);
-  channels.platformId = () => platformOf(tree);
-  try {
-    const statuses = await statusOfOtherClusters({ ...config, regions: {} }, channels.to);
-    const names = (statuses.get(globalCluster) ?? []).flatMap(({ node, znodes }) =>
-      znodes > 1 ? [node, baseName(node)] : [],
-    );
-    const voters = config.global.filter(({ node }) => names.includes(node));
-    const newest = await newestTable(config, channels, voters);
-    const table = newest && parseZones(Buffer.from(newest.data).toString());
-    if (typeof table === "object") return table;
-    const risk = "a zone that has changed between the backups may start empty, or stay diverged";
-    log.warn(
-      { cluster: clusterOf(config) },
-      `the global tier's zone table cannot be read: ${risk}`,
-    );
-    return undefined;
+    return { mirror, mirrors, tables, silent };
   } finally {
     channels.close();
     tls?.close();
@@ -108,7 +78,7 @@ export async function tableOfTier(
 }
 
 /** Returns the newest zone table among those of the members that respond. */
-async function newestTable(
+export async function newestTable(
   config: NodeConfig,
   channels: Channels,
   members: NodeConfig["global"],
@@ -141,6 +111,7 @@ async function newerTables(
     revocationsPath,
     storesPath,
     tokensPath,
+    unconfirmedPath,
   ];
   const asked = paths.map((path) => readTable(channels.to(address), path));
   const found = (await Promise.all(asked)).filter((change) => change !== undefined);

@@ -28,6 +28,7 @@ import {
   sequenceGap,
   type SnapshotRecord,
   Tree,
+  unconfirmedPath,
   zonesPath,
   type ZoneTable,
 } from "@meridian/tree";
@@ -37,8 +38,11 @@ import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
 import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
-import { catchUpOnTables, tableOfTier } from "./later-history.ts";
+import { catchUpOnTables, type LaterHistory } from "./later-history.ts";
 import { type MemberPlace, storageOptions } from "./member-data.ts";
+import { checkMirrors, savedIndexOf, spentRestore } from "./restore-checks.ts";
+import { markUnconfirmed } from "./restored-access.ts";
+import { awaitTable, keeperOf } from "./table-keeper.ts";
 import { UnmergedRanges } from "./unmerged-ranges.ts";
 
 /** The backup and point in time from which an empty node is restored. */
@@ -47,10 +51,17 @@ export interface RestoreSource {
   /** As `readBackups` returns it, with what an earlier release has not recorded. */
   readonly manifest: Manifest;
   readonly moment: Moment;
-  /** The new incarnation. Defaults to the highest incarnation in the store plus one. */
+  /** The moment that the operator has named, or Infinity. */
+  readonly asked: Moment;
+  /** The new incarnation. Only a cluster's first restore from a store may leave it open. */
   readonly incarnation: number | undefined;
-  /** Roots of the zones that may start empty if the backup lacks them, or cannot merge them. */
+  /**
+   * Roots of the zones that may start empty if the backup lacks them, or cannot merge them. Also
+   * the clusters whose zone table is not awaited, and whose later state may be lost.
+   */
   readonly without: readonly string[];
+  /** Ends the wait for another cluster. */
+  readonly signal: AbortSignal;
   /** Names an intact backup, as a sentence to append to the refusal of a damaged one. */
   readonly alternative?: () => Promise<string>;
 }
@@ -85,8 +96,8 @@ const waitingBytesMax = 1024 * 1024;
 /**
  * Reads a backup, and chooses numbers higher than those used by any backup or restore in its store,
  * or by any mirror in another region.
- * @throws {OperatorError} if the backup is corrupt, lacks one of the cluster's zones, or has data
- * that an eventual zone would never merge.
+ * @throws {OperatorError} if the flags have started the cluster before, or the backup is corrupt,
+ * is older than a mirror, lacks one of the cluster's zones, or has data that would never merge.
  */
 export async function readRestoration(
   config: NodeConfig,
@@ -95,39 +106,30 @@ export async function readRestoration(
 ): Promise<Restoration> {
   const { store, manifest } = source;
   const cluster = clusterOf(config);
-  const read = await copyOf(cluster, source);
-  const { zones: before } = read.tree.holding;
-  const { mirror, tables } = await catchUpOnTables(config, read.tree, log);
-  for (const { path } of tables)
-    log.warn(
-      { path, from: mirror?.region },
-      "using a system table that is newer than the one in the backup",
-    );
-  const tier = await tableOfTier(config, read.tree, log);
-  const emptied = tier && emptiedRanges(read.tree, tier, { ...source, cluster }, log);
-  // Members that adopted other tables, or emptied other ranges, must not treat their snapshots as
-  // identical.
-  const changes = tables.reduce((sum, { index }) => sum + index, emptied?.roots.size ?? 0);
-  const copy = { ...read, term: read.term + (changes % 2 ** 30) };
-  checkZones(config, { ...copy, before, tier }, source, log);
   const restores = new Restores(await store.list());
   const backups = await listBackups(store);
   const histories = backups.map(({ incarnations, indexes }) => {
     return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
   });
-  if (mirror !== undefined) histories.push({ ...mirror, incarnation: mirror.incarnation || 1 });
-  const begun = restores.incarnations.get(cluster) ?? 1;
-  const used = Math.max(begun, ...histories.map((each) => each.incarnation));
+  const begun = restores.incarnations.get(cluster);
   // A zone may have moved to any other cluster after the backup, and got tokens of its incarnation.
   const ofAll = backups.flatMap(({ incarnations = {} }) => Object.values(incarnations));
-  const { incarnation = Math.max(used, ...ofAll) + 1 } = source;
+  const choose = (): number => {
+    const used = Math.max(begun ?? 1, ...histories.map((each) => each.incarnation));
+    const next = Math.max(used, ...ofAll) + 1;
+    const { incarnation = next } = source;
+    if (source.incarnation === undefined && begun !== undefined)
+      throw spentRestore(cluster, `${cluster} was restored from ${store.location} before`, next);
+    if (incarnation > used) return incarnation;
+    throw spentRestore(cluster, `${cluster} has had incarnation ${used} already`, next);
+  };
+  // The refusal must not wait for the backup to be read, or for another cluster.
+  choose();
+  const { copy, emptied, mirror } = await checkedCopy(config, source, log);
+  if (mirror !== undefined) histories.push({ ...mirror, incarnation: mirror.incarnation || 1 });
+  const incarnation = choose();
   for (const doubt of doubtsOf(config, source, mirror !== undefined))
     log.warn({ incarnation }, doubt);
-  if (incarnation <= used)
-    log.warn(
-      { incarnation, used },
-      "the incarnation was used before, so zxids and fencing tokens may repeat",
-    );
   // Each intermediate incarnation may have been restored from any of the backups.
   const gapsAfter = (earlier: number): number => Math.max(1, incarnation - earlier);
   const ends = [...histories, { incarnation: copy.incarnation, index: copy.indexMax }];
@@ -137,8 +139,43 @@ export async function readRestoration(
   return { copy, incarnation, index, sequenceGap: gaps * sequenceGap, jumps, emptied };
 }
 
+/** Reads a backup, and compares it with what the other clusters know. */
+async function checkedCopy(
+  config: NodeConfig,
+  source: RestoreSource,
+  log: Log,
+): Promise<Pick<Restoration, "copy" | "emptied"> & Pick<LaterHistory, "mirror">> {
+  const cluster = clusterOf(config);
+  const read = await copyOf(cluster, source);
+  const { tree, indexMax, atMs } = read;
+  const { zones: before } = tree.holding;
+  const keeper = keeperOf(config, tree);
+  const isAsked = keeper !== undefined && !source.without.includes(keeper.cluster);
+  const table = isAsked ? await awaitTable(config, keeper, { ...source, tree, log }) : undefined;
+  const { mirror, mirrors, tables } = await catchUpOnTables(config, tree, log);
+  checkMirrors(config, tree, mirrors, source);
+  for (const { path } of tables)
+    log.warn(
+      { path, from: mirror?.region },
+      "using a system table that is newer than the one in the backup",
+    );
+  // A group has taken the keeper's table already.
+  const tier = isFurtherGroup(config) ? undefined : table;
+  const emptied = tier && emptiedRanges(tree, tier, { ...source, cluster }, log);
+  checkZones(config, { ...read, before, tier }, source, log);
+  // A region that has outlived the keeper knows what was revoked after the backup.
+  const isOutlived = (mirror?.index ?? 0) >= Math.max(1, savedIndexOf(source.manifest, cluster));
+  const isDoubtful = keeper === undefined ? !isOutlived : isAsked;
+  const isMarked = isDoubtful && (await markUnconfirmed(config, tree, { index: indexMax, atMs }));
+  // Members that adopted other tables, or emptied other ranges, must not treat their snapshots as
+  // identical.
+  const own = (emptied?.roots.size ?? 0) + Number(isMarked);
+  const changes = tables.reduce((sum, { index }) => sum + index, own);
+  return { copy: { ...read, term: read.term + (changes % 2 ** 30) }, emptied, mirror };
+}
+
 /**
- * Compares a region's backup with the global tier's zone table, and returns what must start empty.
+ * Compares a region's backup with the platform's zone table, and returns what must start empty.
  * @throws {OperatorError} INCOMPLETE unless `without` names each of those ranges.
  */
 function emptiedRanges(
@@ -153,8 +190,8 @@ function emptiedRanges(
   const catchUp = `\`meridian backup restore --to ${store.location} --path ZONE\``;
   if (refused.length > 0) {
     const what =
-      `${manifest.id} has data that a home wrote in ${refused.join(", ")}, where the global ` +
-      "tier's table has an eventual zone, so the regions would never agree on it";
+      `${manifest.id} has data that a home wrote in ${refused.join(", ")}, where the platform ` +
+      "has an eventual zone now, so the regions would never agree on it";
     const flags = refused.map((path) => `--without ${path}`).join(" ");
     const advice = `Add ${flags} to start without that data, and bring it back with ${catchUp}`;
     throw new OperatorError("INCOMPLETE", `${what}. ${advice}`);
@@ -333,7 +370,9 @@ async function copyOf(cluster: string, source: RestoreSource): Promise<Copy> {
         const loss = decodeLoss(LossMessage.decode(Buffer.from(encoded, "base64")));
         losses.set(loss.id, loss);
       }
-      const changes = nodes.map((node) => changeOf(node, manifest.region === cluster));
+      // Each restore decides anew whether it needs a confirmation.
+      const saved = nodes.filter(({ path }) => path !== unconfirmedPath);
+      const changes = saved.map((node) => changeOf(node, manifest.region === cluster));
       indexMax = changes.reduce(
         (most, { stat }) => Math.max(most, stat.mzxid, stat.pzxid, stat.revisions?.modified ?? 0),
         indexMax,

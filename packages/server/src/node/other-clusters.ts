@@ -45,19 +45,19 @@ export async function furthestMirror(
   config: NodeConfig,
   connect: Connect,
 ): Promise<MirrorPosition | undefined> {
-  return furthestOf(await statusOfOtherClusters({ ...config, global: [] }, connect), config);
+  return mirrorsIn(await statusOfOtherClusters({ ...config, global: [] }, connect), config)[0];
 }
 
-/** Returns the most advanced mirror of this node's cluster among the given responses. */
-export function furthestOf(
+/** Returns the mirrors of this node's cluster in the given responses, the most advanced first. */
+export function mirrorsIn(
   others: ReadonlyMap<string, readonly IStatusResponse[]>,
   config: NodeConfig,
-): MirrorPosition | undefined {
+): readonly MirrorPosition[] {
   const positions = [...others].flatMap(([region, statuses]) => {
     return statuses.flatMap(({ node, mirrors, platform }) => {
       const own = mirrors.filter(({ origin }) => origin === clusterOf(config));
       return own.map(({ incarnation, index }) => ({ region, node, incarnation, index, platform }));
     });
   });
-  return positions.toSorted((a, b) => b.incarnation - a.incarnation || b.index - a.index)[0];
+  return positions.toSorted((a, b) => b.incarnation - a.incarnation || b.index - a.index);
 }

@@ -99,11 +99,13 @@ async function restore(
   const ageText = durationText(Math.max(1, Date.now() - source.atMs));
   const age = source.mayBeOlder ? `${ageText} or more` : ageText;
   log.warn({ backup, at, age }, "reading a backup; writes after its moment are lost");
-  const restoration = await readRestoration(config, source, log);
-  // The other members may have started in the meantime. Their record in the store would then have
-  // made this node choose the next incarnation.
+  const [read] = await Promise.allSettled([readRestoration(config, source, log)]);
+  // The other members may have started in the meantime. Their record in the store, or a mirror of
+  // their writes, would then have made this node refuse.
   const since = await runningIncarnation(config, log);
   if (since !== undefined) return since;
+  if (read.status === "rejected") throw read.reason;
+  const restoration = read.value;
   const { incarnation } = restoration;
   const stage = config.cluster.length === 1 ? "begun" : "preparing";
   const isWritable = await announce(source, { cluster, node, incarnation }, stage, log);

@@ -36,7 +36,12 @@ import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { withOpenings } from "../observability/openings.ts";
 import { PeerNames } from "../observability/peer-names.ts";
-import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/process-alarm.ts";
+import {
+  crowdingOf,
+  limitedStoresOf,
+  ProcessAlarm,
+  unconfirmedOf,
+} from "../observability/process-alarm.ts";
 import { StoreReporter, withStoreReports } from "../observability/store-reporter.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
@@ -161,7 +166,7 @@ function observeStores(
   return { uses, reporter };
 }
 
-/** Starts the alarms for connections, DNS, doors and stores. The result reports them. */
+/** Starts the alarms for connections, DNS, doors, stores and a restore. The result reports them. */
 function watchProcess(
   config: NodeConfig,
   tier: Tier,
@@ -176,11 +181,13 @@ function watchProcess(
   const dns = new ProcessAlarm("dns", config, outlets);
   const doors = new ProcessAlarm("door", config, outlets);
   const limits = new ProcessAlarm("store", config, outlets);
+  const restore = new ProcessAlarm("restore", config, outlets);
   const stores = new StoreAlarmWatch(outlets.journal);
   const names = new PeerNames(machineNames, config.node);
   const look = (): void => {
     crowding.set(crowdingOf(connectionAccount, config.node));
     doors.set(outlets.doors.stores?.alarm);
+    restore.set(unconfirmedOf((tier.member ?? tier).tree, config.node));
     outlets.uses.forgetGone(outlets.doors.roots);
     outlets.reporter?.sample();
     stores.look(outlets.reporter?.health() ?? []);
@@ -190,7 +197,10 @@ function watchProcess(
   };
   disposers.defer(inStep(systemClock, alarmsPollMs, look));
   return (services) =>
-    [crowding, dns, doors, limits].reduce((inner, alarm) => alarm.reportedBy(inner), services);
+    [crowding, dns, doors, limits, restore].reduce(
+      (inner, alarm) => alarm.reportedBy(inner),
+      services,
+    );
 }
 
 /** Returns the id of a tier's platform. An edge retains the id while it recopies its tree. */

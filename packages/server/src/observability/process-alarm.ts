@@ -3,7 +3,7 @@ import { visible } from "@meridian/input";
 import type { EventJournal } from "@meridian/metrics";
 import { type Alarm, alarmOf } from "@meridian/serving";
 import type { ConnectionAccount, Services } from "@meridian/transport";
-import { isTenant } from "@meridian/tree";
+import { isTenant, type Tree } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "./log.ts";
@@ -87,6 +87,12 @@ export function crowdingOf(account: ConnectionAccount, node: string): Condition 
   if (room === "ample") return undefined;
   const level = room === "low" ? "warning" : "bad";
   return { ...alarmOf(`connections-${room}`, node), level, fields };
+}
+
+/** The condition of a node that serves only admins, until one confirms a restore. */
+export function unconfirmedOf(tree: Tree | undefined, node: string): Condition | undefined {
+  if (tree?.isUnconfirmed !== true) return undefined;
+  return { ...alarmOf("restore-unconfirmed", node), level: "bad", fields: {} };
 }
 
 /** A condition for each store and resource at its limit. */

@@ -204,7 +204,7 @@ export function aclPermits(
 
 /** Whether any existing znode could be hidden from any caller. If not, reads need no check. */
 export function mayHide(tree: Tree): boolean {
-  if (tree.stores.guard?.hides === true) return true;
+  if (tree.stores.guard?.hides === true || tree.isUnconfirmed) return true;
   return tree.rules !== undefined || tree.isRestricted || tree.isGuarded;
 }
 

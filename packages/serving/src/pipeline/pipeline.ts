@@ -107,14 +107,16 @@ export class Pipeline implements CallRecorders {
   ): Call<Request, Response> {
     const parent = traceparent === "" ? "" : soundTraceparent(traceparent);
     const call = new Call(this, protocol, caller, request, parent);
-    const cost = this.isOutdated || caller.account ? protocol.costOf(request) : undefined;
+    const mayRefuse = this.isOutdated || this.#member.tree.isUnconfirmed;
+    const cost = mayRefuse || caller.account ? protocol.costOf(request) : undefined;
     if (cost !== undefined)
       call.refusal = this.refuseOutdated(caller) ?? caller.account?.take(cost);
     return call;
   }
 
-  /** Refuses a caller while the access rules are older than their grace period. */
+  /** Refuses a caller while the access rules are older than their grace period, or unconfirmed. */
   refuseOutdated({ identities }: Principal): Refusal | undefined {
-    return this.isOutdated ? refuseOutdated(this.#member, identities) : undefined;
+    const mayRefuse = this.isOutdated || this.#member.tree.isUnconfirmed;
+    return mayRefuse ? refuseOutdated(this.#member, identities) : undefined;
   }
 }

@@ -318,6 +318,7 @@ export class SessionService implements StreamHost {
     const isPlain =
       (rules ?? stores.guard) === undefined &&
       !isRestricted &&
+      !this.member.tree.isUnconfirmed &&
       !holding.isGroup &&
       !holding.isSelective;
     // A range is closed before it becomes eventual.

@@ -13,6 +13,11 @@ export interface BackupReport {
   readonly fault: string;
   /** The zones that the cluster writes, with templates filled in. */
   readonly zones: readonly SavedZone[];
+  /**
+   * "on", "off", or "" if the agent does not tell. It is only shown, and is in no digest: a member
+   * of the previous release drops it.
+   */
+  readonly encryption?: string;
 }
 
 /** What a backup has of one zone. */

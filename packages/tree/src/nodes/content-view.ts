@@ -131,6 +131,11 @@ export class ContentView {
     return this.#state.rules;
   }
 
+  /** Whether only admins are served, until one confirms a restore. See `unconfirmedPath`. */
+  get isUnconfirmed(): boolean {
+    return this.#state.isUnconfirmed;
+  }
+
   /**
    * Whether an existing node may have a restrictive access control list. False positives are
    * possible.

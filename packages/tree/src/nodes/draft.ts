@@ -1,4 +1,5 @@
 import { accessPath, quotasPath, zonesPath } from "@meridian/zones";
+import { unconfirmedPath } from "../access/unconfirmed-restore.ts";
 import type { Change } from "../change.ts";
 import { absencesPath } from "../zones/absences.ts";
 import { regionsPath } from "../zones/region-list.ts";
@@ -304,7 +305,8 @@ export class Draft {
     else this.#changes.push(change);
     if (change.path === zonesPath) this.#zonesChanged = true;
     else if (change.path === quotasPath) this.#quotasChanged = true;
-    else if (change.path === accessPath) this.#accessChanged = true;
+    else if (change.path === accessPath || change.path === unconfirmedPath)
+      this.#accessChanged = true;
     else if (change.path === absencesPath) this.#absencesChanged = true;
     else if (change.path === regionsPath) this.#regionsChanged = true;
     else if (change.path === storesPath || change.path === formerStoresPath)

@@ -121,8 +121,9 @@ function faultOfChange(change: Change): string | undefined {
 }
 
 function faultAtRecord(record: SystemRecord, { kind, path }: Change): string | undefined {
-  if (record.writer !== "operators") return "belongs to the servers and cannot be changed";
   const isDeletion = kind === "delete" || kind === "clear";
+  if (record.writer === "restore" && isDeletion) return undefined;
+  if (record.writer !== "operators") return "belongs to the servers and cannot be changed";
   // A child would create a missing table as its parent, without data.
   if (path !== record.path) return isDeletion ? undefined : "cannot have children";
   if (isDeletion) return record.isOptional ? undefined : "cannot be deleted";

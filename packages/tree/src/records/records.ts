@@ -16,6 +16,7 @@ import { refuseLockout } from "../access/access-check.ts";
 import { parseAccess } from "../access/access-table.ts";
 import { tokensPath } from "../access/issued-tokens.ts";
 import { faultOfRevocations, revocationsPath } from "../access/revocations.ts";
+import { unconfirmedPath } from "../access/unconfirmed-restore.ts";
 import { faultOfStranded } from "../earlier/stranded-writes.ts";
 import type { Failure } from "../failure.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
@@ -28,8 +29,8 @@ import { regionsPath } from "../zones/region-list.ts";
 /** A znode below `/meridian` on which the servers act, together with the paths below it. */
 export interface SystemRecord {
   readonly path: string;
-  /** `founder` is the leader that creates the record, once. */
-  readonly writer: "operators" | "servers" | "founder";
+  /** `founder` is the leader that creates the record, once. A `restore` starts a cluster. */
+  readonly writer: "operators" | "servers" | "founder" | "restore";
   /** Whether an operator may delete it. */
   readonly isOptional?: boolean;
   /** Ends the message of a refusal. */
@@ -83,6 +84,12 @@ export const systemRecords: readonly SystemRecord[] = [
     path: tokensPath,
     writer: "servers",
     remedy: "use `meridian token issue` or `meridian token revoke`",
+  },
+  {
+    path: unconfirmedPath,
+    writer: "restore",
+    isOptional: true,
+    remedy: "`meridian access confirm` deletes it",
   },
   { path: regionsPath, writer: "servers", remedy: "use `meridian region` or `meridian group`" },
   {

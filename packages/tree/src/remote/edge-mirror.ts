@@ -1,4 +1,3 @@
-import { rulesInForce } from "../access/rules-in-force.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import type { Draft } from "../nodes/draft.ts";
 import type { Lack } from "../ranges/lacks.ts";
@@ -54,7 +53,7 @@ export function mirrorNodes(state: State, nodes: readonly Change[]): void {
   }
   if (draft.regionsChanged) switchRegions(state, draft);
   if (draft.zonesChanged) switchZones(state, draft);
-  if (draft.accessChanged) state.rules = rulesInForce(state.nodes);
+  if (draft.accessChanged) state.readAccess();
   if (draft.accessChanged || draft.storesChanged) state.stores.review();
   state.nodes.settle();
 }

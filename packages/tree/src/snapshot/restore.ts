@@ -1,4 +1,3 @@
-import { rulesInForce } from "../access/rules-in-force.ts";
 import type { StoredValue } from "../nodes/stored-value.ts";
 import { invariant } from "../invariant.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
@@ -73,7 +72,7 @@ export function finishRestore(state: State, incarnation: number = state.incarnat
   state.incarnation = incarnation;
   state.regionList = parseRegions(state.nodes.get(regionsPath)?.data);
   if (readZones(state)) fixRoots(state);
-  state.rules = rulesInForce(state.nodes);
+  state.readAccess();
   state.stores.review();
   findStrays(state);
   state.absences.read();

@@ -788,8 +788,8 @@ export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
    * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, data-differs,
-   * data-rebuilt, dns-failing, door-failing, reader-slow, revisions-dropped, site-slow,
-   * store-limited or value-lost.
+   * data-rebuilt, dns-failing, door-failing, reader-slow, restore-unconfirmed, revisions-dropped,
+   * site-slow, store-limited or value-lost.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */

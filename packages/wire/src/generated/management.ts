@@ -2367,6 +2367,11 @@ export interface IBackupReport {
   readonly fault: string;
   /** The zones that the cluster writes, with templates filled in. */
   readonly zones: readonly ISavedZone[];
+  /**
+   * "on" if the backup's files are encrypted, "off" if they are plain text, or empty if the agent
+   * does not tell.
+   */
+  readonly encryption: string;
 }
 /** Codec of BackupReport. */
 export const BackupReport: Codec<IBackupReport> = codec(
@@ -2394,6 +2399,9 @@ export function writeBackupReport(m: Encodable<IBackupReport>, w: Writer): void 
       writeSavedZone(item, w);
       w.end(start);
     }
+  if (m.encryption !== undefined && m.encryption !== "") {
+    w.string(50, m.encryption);
+  }
 }
 
 export function readBackupReport(r: Reader): IBackupReport {
@@ -2402,6 +2410,7 @@ export function readBackupReport(r: Reader): IBackupReport {
   let periodMsValue = 0;
   let faultValue = "";
   const zonesValue: ISavedZone[] = [];
+  let encryptionValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2420,6 +2429,9 @@ export function readBackupReport(r: Reader): IBackupReport {
       case 42:
         zonesValue.push(readNested(r, readSavedZone));
         break;
+      case 50:
+        encryptionValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2430,6 +2442,7 @@ export function readBackupReport(r: Reader): IBackupReport {
     periodMs: periodMsValue,
     fault: faultValue,
     zones: zonesValue,
+    encryption: encryptionValue,
   };
 }
 
@@ -2681,6 +2694,8 @@ export interface IReportedBackup {
   readonly ageMsMax: number;
   /** Why the agent cannot save changes. Empty if it can. */
   readonly fault: string;
+  /** See `BackupReport.encryption`. */
+  readonly encryption: string;
 }
 /** Codec of ReportedBackup. */
 export const ReportedBackup: Codec<IReportedBackup> = codec(
@@ -2708,6 +2723,9 @@ export function writeReportedBackup(m: Encodable<IReportedBackup>, w: Writer): v
   if (m.fault !== undefined && m.fault !== "") {
     w.string(50, m.fault);
   }
+  if (m.encryption !== undefined && m.encryption !== "") {
+    w.string(58, m.encryption);
+  }
 }
 
 export function readReportedBackup(r: Reader): IReportedBackup {
@@ -2717,6 +2735,7 @@ export function readReportedBackup(r: Reader): IReportedBackup {
   let silentMsValue = 0;
   let ageMsMaxValue = 0;
   let faultValue = "";
+  let encryptionValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2738,6 +2757,9 @@ export function readReportedBackup(r: Reader): IReportedBackup {
       case 50:
         faultValue = readString(r);
         break;
+      case 58:
+        encryptionValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2749,6 +2771,7 @@ export function readReportedBackup(r: Reader): IReportedBackup {
     silentMs: silentMsValue,
     ageMsMax: ageMsMaxValue,
     fault: faultValue,
+    encryption: encryptionValue,
   };
 }
 

@@ -2403,6 +2403,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 periodMs: { type: "uint32", id: 3, protoName: "period_ms" },
                 fault: { type: "string", id: 4 },
                 zones: { rule: "repeated", type: "SavedZone", id: 5 },
+                encryption: { type: "string", id: 6 },
               },
             },
             SavedZone: {
@@ -2438,6 +2439,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 silentMs: { type: "uint64", id: 4, protoName: "silent_ms" },
                 ageMsMax: { type: "uint64", id: 5, protoName: "age_ms_max" },
                 fault: { type: "string", id: 6 },
+                encryption: { type: "string", id: 7 },
               },
             },
             ZoneBackup: {

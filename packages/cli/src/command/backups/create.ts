@@ -16,6 +16,7 @@ export function addCreateCommand(backup: Command, placed: (command: Command) => 
     ]),
   )
     .option("--path <path>", "subtree to back up", "/")
+    .option("--unencrypted", "write plain text although the nodes encrypt their data")
     .option("--follow", "keep recording changes until interrupted")
     .option(
       "--renew <time>",

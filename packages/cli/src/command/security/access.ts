@@ -60,6 +60,14 @@ Examples:
   ).action(async (identity: string, path: string | undefined, options: GrantOptions) => {
     process.exitCode = await (await load()).change("revoke", identity, path, options);
   });
+  dataCommand(
+    access,
+    "confirm",
+    "after a restore of all clusters, serve other callers than admins",
+    ["access confirm"],
+  ).action(async (options: DataOptions) => {
+    process.exitCode = await (await import("../../access/confirm.ts")).confirm(options);
+  });
   addQueries(access);
 }
 

@@ -45,7 +45,9 @@ export function backupAgentsOf(fleet: Fleet): readonly BackupAgent[] {
     const tls = tlsOf(fleet, plan, neighbor);
     const awsConfig = filled(plan.awsConfig, neighbor);
     const own = plan.tls === undefined ? "tls" : "backup.tls";
-    const keys = new Set(near.map((node) => plan.key?.replaceAll("{region}", clusterOf(node))));
+    const keys = new Set(
+      near.map((node) => keyFileOf(plan)?.replaceAll("{region}", clusterOf(node))),
+    );
     const files = [
       { key: "tls.authority", path: tls?.authority },
       { key: `${own}.certificate`, path: tls?.certificate },
@@ -75,14 +77,20 @@ export function commandOf({ region, endpoints, tls }: BackupAgent): readonly str
 }
 
 /** Returns the flags that carry the plan. The chart builds the same ones from its values. */
-export function flagsOf({ to, key, keep, reportEvery }: BackupPlan): readonly string[] {
+export function flagsOf(plan: BackupPlan): readonly string[] {
+  const { to, key, keep, reportEvery } = plan;
   const flags = Object.entries({
     "--to": to,
-    "--key": key,
+    "--key": keyFileOf(plan),
     "--keep": keep,
     "--report-every": reportEvery,
   });
-  return flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
+  const given = flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
+  return key === "off" ? [...given, "--unencrypted"] : given;
+}
+
+function keyFileOf({ key }: BackupPlan): string | undefined {
+  return key === "off" ? undefined : key;
 }
 
 /** Returns an agent's environment, if the text of `contextsOf` is at `contextsPath`. */

@@ -41,16 +41,16 @@ export function* backupFaults(
   }
 }
 
-/** Finds likely mistakes under `backup`: warnings. */
-export function* backupWarnings(
+/** Finds the choice that `backup` lacks if the nodes encrypt their data. It keeps no node down. */
+export function* backupChoices(
   { document: { backup } }: Fleet,
   configs: readonly NodeConfig[],
 ): Iterable<Remark> {
   if (backup === undefined || backup.key !== undefined) return;
   if (configs.every(({ encryption }) => encryption === undefined)) return;
   const message =
-    "the nodes encrypt their data, but the backups are plain text: " +
-    "add `key`, with a file from `meridian backup key`";
+    "the nodes encrypt their data, but the backups would be plain text: " +
+    "add `key`, with a file from `meridian backup key`, or write `key: off`";
   yield { path: "backup", message };
 }
 

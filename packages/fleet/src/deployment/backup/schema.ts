@@ -7,7 +7,7 @@ import * as z from "zod";
 export interface BackupPlan {
   /** An absolute directory or `s3://BUCKET/FOLDER`, with `{region}` for each cluster's name. */
   readonly to: string;
-  /** The encryption key's file. In its name, `{region}` stands for each cluster's name. */
+  /** The encryption key's file, or "off". In its name, `{region}` stands for each cluster. */
   readonly key?: string | undefined;
   /** The retention, such as `7d`. If undefined, the agents delete nothing. */
   readonly keep?: string | undefined;
@@ -47,6 +47,7 @@ function faultOfFile(path: string): string | undefined {
 }
 
 function faultOfKey(path: string): string | undefined {
+  if (path === "off") return undefined;
   if (!dirname(path).includes("{region}")) return faultOfFile(path);
   return "the keys of all clusters share a directory: move {region} into the name of the file";
 }
@@ -82,9 +83,12 @@ export const backupSchema: z.ZodType<BackupPlan> = z
     to: checked("location", faultOfLocation).describe(
       "An absolute directory or `s3://BUCKET/FOLDER`, with `{region}` for each cluster's name.",
     ),
-    key: checked("file path", faultOfKey)
+    key: checked("file path, or off", faultOfKey)
       .optional()
-      .describe("Encryption key from `meridian backup key`. Without it, backups are plain text."),
+      .describe(
+        "Encryption key from `meridian backup key`, or `off` for plain text. It is required if " +
+          "the nodes encrypt their data.",
+      ),
     keep: duration(1_000, 36_500 * dayMs, "7d")
       .optional()
       .describe("How far back a restore must reach, such as `7d`. Without it, nothing is deleted."),
