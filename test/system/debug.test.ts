@@ -60,7 +60,7 @@ beforeAll(async () => {
   }
   await must("context use ann");
 
-  await must(`store create shop --protocol zookeeper --super-digest ${superDigest}`);
+  await must(`store create shop --protocol zookeeper --allow-all --super-digest ${superDigest}`);
 }, 300_000);
 
 afterAll(async () => {

@@ -1,6 +1,7 @@
-import { comparePaths } from "@meridian/tree";
+import { comparePaths, type ContentSource, isPrivate } from "@meridian/tree";
 import {
   type Encodable,
+  type IRestoreBegin,
   type IRestoreStoreRequest,
   type IRestoreStoreResponse,
   type IStore,
@@ -23,6 +24,8 @@ export interface StoreContent {
   /** In any order, with the root and every parent. */
   readonly nodes: readonly ContentNode[];
   readonly leases: readonly IStoreLease[];
+  /** The store that it comes from. The servers keep it as private as that. */
+  readonly source?: ContentSource | undefined;
 }
 
 /** The target and the dependencies of `sendContent` and `checkContent`. */
@@ -32,6 +35,8 @@ export interface SendingOptions {
   readonly storeId?: string | undefined;
   /** The settings of the store, if it is to be created. */
   readonly create?: Encodable<IStore> | undefined;
+  /** Whether private content may go to an open store, and etcd's authentication may end. */
+  readonly acceptOpen?: boolean | undefined;
   /** Runs once the servers have begun. Unless it succeeds, a new store is not created. */
   readonly prepare?: (() => Promise<void>) | undefined;
   /** Random text of letters, digits and hyphens. */
@@ -59,12 +64,11 @@ const retryMs = 500;
  * @throws {MeridianError} UNKNOWN if the servers may still finish the restore.
  */
 export async function sendContent(content: StoreContent, options: SendingOptions): Promise<IStore> {
-  const { name, id, create, call, onProgress } = options;
-  const { protocol, revision, sequenceGaps } = content;
+  const { name, id, call, onProgress } = options;
   let parts = 0;
   let sent = 0;
   try {
-    await take({ begin: { protocol, revision, sequenceGaps, create } }, options);
+    refuseUnheeded(content, await take({ begin: beginOf(content, options) }, options), options);
     await options.prepare?.();
     for (const part of partsOf(content)) {
       parts += 1;
@@ -91,10 +95,10 @@ export async function sendContent(content: StoreContent, options: SendingOptions
  * @throws {MeridianError} what `sendContent` would throw before its commit.
  */
 export async function checkContent(content: StoreContent, options: SendingOptions): Promise<void> {
-  const { protocol, revision, sequenceGaps } = content;
-  const begin = { protocol, revision, sequenceGaps, create: options.create };
   const byId = new Map(content.leases.map((it) => [it.id, it]));
-  let { progress } = await take({ check: { begin } }, options);
+  const begun = await take({ check: { begin: beginOf(content, options) } }, options);
+  refuseUnheeded(content, begun, options);
+  let { progress } = begun;
   for (const { nodes, leases } of partsOf(content)) {
     // The servers have not kept the leases of earlier parts.
     const owners = new Set(nodes.flatMap(({ lease = "" }) => byId.get(lease) ?? []));
@@ -105,15 +109,32 @@ export async function checkContent(content: StoreContent, options: SendingOption
   }
 }
 
+function beginOf(content: StoreContent, { create }: SendingOptions): Encodable<IRestoreBegin> {
+  const { protocol, revision, sequenceGaps, source } = content;
+  return { protocol, revision, sequenceGaps, source, create };
+}
+
+/** A node of the previous release ignores the source, and would leave private content open. */
+function refuseUnheeded(
+  { source }: StoreContent,
+  { knowsSource }: IRestoreStoreResponse,
+  { name, create, acceptOpen }: SendingOptions,
+): void {
+  if (knowsSource || source === undefined || !isPrivate(source) || acceptOpen === true) return;
+  if (create ? isPrivate(create) || create.allowAll === true : source.name === name) return;
+  const message = "the source is private, which this node cannot heed: finish the upgrade first";
+  throw new MeridianError("UNSUPPORTED", message);
+}
+
 async function take(
   step: Encodable<IRestoreStoreRequest>,
   options: SendingOptions,
   attempt: number = 1,
 ): Promise<IRestoreStoreResponse> {
-  const { name, storeId, id, call, pause, signal } = options;
+  const { name, storeId, id, acceptOpen, call, pause, signal } = options;
   signal?.throwIfAborted();
   try {
-    return await call({ name, storeId, id, ...step });
+    return await call({ name, storeId, id, acceptOpen, ...step });
   } catch (error) {
     if (!isUnreachable(error) || attempt === attemptsMax) throw error;
     await pause(retryMs);

@@ -39,6 +39,7 @@ import { addGroupCommands } from "./command/zones/group.ts";
 import { addRegionCommands } from "./command/zones/region.ts";
 import { addZoneCommands } from "./command/zones/zone.ts";
 import { takeDefaultNode } from "./connection/default-node.ts";
+import { chooseClaim } from "./connection/admin-claim.ts";
 import { takeContext } from "./context/chosen-context.ts";
 import { terminalWidth } from "./output/fitting-table.ts";
 import { checkEmptyArguments, refuseEmptyOptions } from "./text/empty-values.ts";
@@ -59,6 +60,7 @@ export function createProgram(output: Output): Command {
       checkEmptyArguments(command);
       checkOptionPaths(command);
       takeContext(command);
+      chooseClaim(command);
       await takeDefaultNode(command);
     })
     .addHelpText("after", programHelp);

@@ -114,16 +114,17 @@ function endpointsOf({ endpoints = [], openChannel: own, tls }: ConnectOptions):
 
 /** Returns a function that opens gRPC channels, using the certificates and token if given. */
 function channelOpener(
-  { tls: certificates, bearerToken }: ConnectOptions,
+  { tls: certificates, bearerToken, claimsAdmin }: ConnectOptions,
   platformId: () => string,
 ): OpenChannel {
   const bearer = typeof bearerToken === "string" ? () => bearerToken : bearerToken;
-  if (certificates === undefined) return (address) => openChannel(address, { bearer, platformId });
+  const caller = { bearer, platformId, claimsAdmin };
+  if (certificates === undefined) return (address) => openChannel(address, caller);
   const tls =
     typeof certificates === "function"
       ? renewedCertificates(() => checked(certificates(), bearer !== undefined))
       : checked(certificates, bearer !== undefined);
-  return (address) => openChannel(address, { tls, bearer, platformId });
+  return (address) => openChannel(address, { tls, ...caller });
 }
 
 /** Converts certificates for the transport. With `hasToken`, no client certificate is required. */

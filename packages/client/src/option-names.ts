@@ -19,6 +19,7 @@ export const optionNames = {
     "connectDeadlineMs",
     "tls",
     "bearerToken",
+    "claimsAdmin",
     "tracer",
     "openChannel",
     "runtime",

@@ -94,6 +94,12 @@ export interface ConnectOptions {
    */
   readonly bearerToken?: string | (() => string) | undefined;
   /**
+   * Whether the caller counts as an admin on a platform that cannot tell who calls, such as one
+   * without TLS. It may then use a root that etcd's authentication closes. A certificate with a
+   * role or a bearer token overrides it. Defaults to false.
+   */
+  readonly claimsAdmin?: boolean | undefined;
+  /**
    * An OpenTelemetry tracer, such as `trace.getTracer("orders")`, that records operations. Servers
    * with tracing enabled add their own spans. Defaults to no tracing.
    */

@@ -102,3 +102,18 @@ test("a node in plain text does not trade its private address for every interfac
   expect(fallbackOf('address: "10.0.0.1:7400"')).toBe("0.0.0.0:7400");
   expect(fallbackOf('address: "203.0.113.7:7400", certificates: off')).toBe("0.0.0.0:7400");
 });
+
+test("with TLS, a store needs a choice of clients that can exist", async () => {
+  const faultsOf = (choice: string) => {
+    const store = `stores: { app: { protocol: etcd, port: 23790, ${choice} } }`;
+    return refused(fleetWith("doors: { ports: 23790-23799 }", store));
+  };
+  for (const wrong of ["", 'allow: ["team-*"]', 'allow: ["meridian://other/eu/client/web"]'])
+    expect(await faultsOf(wrong), `with ${wrong}`).toEqual(["7 stores.app"]);
+  for (const choice of [
+    "allowAll: true",
+    "plainText: true",
+    'allow: ["meridian://shop/eu/client/web"]',
+  ])
+    expect(await faultsOf(choice), `with ${choice}`).toEqual([]);
+});

@@ -40,7 +40,7 @@ test("two sites in a region, and two nodes with the same ports on a host, are we
 
 test("the chart carries the stores, and mounts their certificates", () => {
   const source = text.replace("ports:", "certificates: /etc/meridian/stores, ports:");
-  const stores = "stores: { kafka: { protocol: zookeeper, port: 23800 } }";
+  const stores = "stores: { kafka: { protocol: zookeeper, port: 23800, allowAll: true } }";
   const [values] = rendered(fleetOf(source + stores), "helm", "meridian");
   expect(values?.text).toContain(stores);
   expect(values?.text).toContain("Secret meridian-stores with STORE.ca.pem STORE.pem STORE.key");

@@ -14,9 +14,7 @@ export {
   mayReplace,
   type RestoredStore,
   StoreRestores,
-  unknownClients,
   visibleStores,
-  wasClosedSince,
 } from "./restore/stores.ts";
 export { refuseWiderResidency } from "./restore/zones.ts";
 export { isAuthenticating, refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";

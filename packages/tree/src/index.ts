@@ -31,7 +31,16 @@ export { tokensPath } from "./access/issued-tokens.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
 export { StoreGuard } from "./access/store-guard.ts";
-export { isPrivate, isTenant, noRole } from "./access/tenants.ts";
+export { authenticationIn, closingRoot, withoutTokenKey } from "./access/etcd-roots.ts";
+export {
+  type ContentSource,
+  hasChosenClients,
+  sourceMark,
+  sourceOf,
+  unmatchedInStore,
+} from "./stores/store-choice.ts";
+export { admitsAll, isPrivate, isTenant, noRole, passedDoorOf } from "./access/tenants.ts";
+export { isAsked, mayCopyToEdge } from "./remote/seed.ts";
 export { formerBackendsPath, migrationRecordPath } from "./authority/move-records.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
@@ -132,6 +141,7 @@ export type { Numbering } from "./authority/numbering.ts";
 export { revisionsOf } from "./values/revisions.ts";
 export {
   accountsName,
+  isAccountsPath,
   compactionIn,
   compactionAgeMark,
   compactionMark,
@@ -188,7 +198,6 @@ export {
   isWithin,
   joinPath,
   layoutOf,
-  mayCopy,
   mayHold,
   moveKeys,
   nameOf,

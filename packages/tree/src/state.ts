@@ -281,6 +281,7 @@ export class State {
     const endsHistory = (draft.regionsChanged || draft.zonesChanged) && this.#switchTables(draft);
     if (this.zones.local.size + this.lastWrites.length > 0) noteLastWrites(this, changes);
     if (draft.storesChanged || draft.zonesChanged) this.stores.review();
+    if (draft.accountsChanged || this.stores.isReopening) this.stores.reviewAccounts(source.timeMs);
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) {
       this.readAccess();

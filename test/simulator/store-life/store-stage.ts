@@ -11,7 +11,7 @@ import { a, b, staged } from "../zones/staged.ts";
 export const busyPort = 2_009;
 
 /** Makes a member report the doors that a server would open. */
-export function withDoors(part: Part): Part {
+export function withDoors(part: Part, hasTls = false): Part {
   const doors = () => {
     const all = part.member.tree.stores.records.filter(hasDoors).map((record) => {
       return {
@@ -25,6 +25,7 @@ export function withDoors(part: Part): Part {
     return {
       doors: all.filter((it) => !closed.includes(it)),
       closed,
+      lacksTls: !hasTls,
       firstPort: 2_000,
       lastPort: busyPort,
     };

@@ -64,7 +64,7 @@ export class StoreNode extends DoorNode {
     const closed = this.#wanted
       .filter(({ port }) => port === ports.lastPort)
       .map(({ name, version, port }) => ({ store: name, version, reason: portInUse(port) }));
-    return { ...ports, doors, closed };
+    return { ...ports, doors, closed, lacksTls: true };
   }
 
   #follow(): void {

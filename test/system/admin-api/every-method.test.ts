@@ -231,7 +231,11 @@ test("a missing thing is NOT_FOUND, and a blocked one FAILED_PRECONDITION", asyn
       "putZone",
       { zone: { prefix: "/global/full", consistency: "eventual" } },
     ],
-    ["FAILED_PRECONDITION", "createStore", { store: { name: "s", protocol: "etcd" } }],
+    [
+      "FAILED_PRECONDITION",
+      "createStore",
+      { store: { name: "s", protocol: "etcd", allowAll: true } },
+    ],
     ["FAILED_PRECONDITION", "revokeCertificate", { target: "meridian://shop/a/node/a-1" }],
     ["FAILED_PRECONDITION", "revokeCertificate", { target: `serial:${serialOf("a-1")}` }],
     ["FAILED_PRECONDITION", "revokeCertificate", { target: "meridian://shop/any/admin/ann" }],

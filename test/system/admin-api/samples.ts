@@ -42,7 +42,7 @@ export function adminSamples(
     removeRegion: { region: "eu" },
     addGroup: { group: "g", voters: [{ ...member, region: "eu", group: "eu" }] },
     removeGroup: { group: "g" },
-    createStore: { store: { name: "s", protocol: "etcd" } },
+    createStore: { store: { name: "s", protocol: "etcd", allowAll: true } },
     removeStore: { name: "s" },
     planStoreRemoval: { name: "s" },
     setStore: { store: { name: "s" }, fields: ["quotaBytes"] },

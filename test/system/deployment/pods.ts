@@ -19,7 +19,10 @@ import { sandbox, type Surroundings } from "./sandbox.ts";
 const fleet = `data: /data/meridian-{node}\n${steps.fleet}`
   .replace(/(?<!eu-west: \{ )voters: 3/g, "voters: 1")
   .replace("us-west, us-west, ", "")
-  .replace("doors: {", "stores: { team: { protocol: etcd, port: 23790 } }\n$& ports: 23790-23799,");
+  .replace(
+    "doors: {",
+    "stores: { team: { protocol: etcd, port: 23790, allowAll: true } }\n$& ports: 23790-23799,",
+  );
 
 /** The machine that runs a pod. */
 type Place = Pick<Surroundings, "network" | "hosts"> & Partial<Pick<Surroundings, "environment">>;

@@ -202,7 +202,9 @@ async function startPlatform(): Promise<Prometheus> {
     await run(command);
   }
   for (const { store, flags } of stores) {
-    await run(`meridian store create ${store} --protocol etcd --port ${portOf(store)} ${flags}`);
+    await run(
+      `meridian store create ${store} --protocol etcd --allow-all --port ${portOf(store)} ${flags}`,
+    );
   }
   const listen = `--listen 127.0.0.1:${dashboardPort}`;
   await run(`meridian dashboard --no-open --read-only ${listen} > dashboard.log 2>&1 &`);

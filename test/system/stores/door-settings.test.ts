@@ -109,7 +109,7 @@ test("an etcd door keeps the clients that new settings admit, and is monitored",
     `certs revoke --serial ${new X509Certificate(web?.cert ?? "").serialNumber} --reason left`,
   );
   await kept.ended();
-  await run("store set s --no-own-tls");
+  await run("store set s --no-own-tls --allow-all");
   expect(await etcdAt(port + 1, { ca: tlsIn(dir, "ann").authority }).put()).toContain("revision");
 
   await cluster.nodes[0]?.stop();

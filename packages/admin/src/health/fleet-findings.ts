@@ -17,7 +17,7 @@ import { type NodeHealth, silenceOf } from "./node-health.ts";
 import { openNodes } from "./open-nodes.ts";
 import { ownHealth } from "./own-health.ts";
 import { outdatedNodes } from "./releases.ts";
-import { repeatedAlarms, storeFindings } from "./store-findings.ts";
+import { openStores, repeatedAlarms, storeFindings } from "./store-findings.ts";
 import type { ZoneHealth } from "./zone-health.ts";
 
 /** The judged parts of a platform. */
@@ -63,6 +63,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...ofZones.flatMap((zone) => findingsOf("zone", zone.prefix, zone)),
     ...ofNodes.filter(({ kind, text }) => kind === "alarm" && !repeated.has(text)),
     ...storeFindings(stores),
+    ...openStores(fleet, stores),
     ...otherPlatforms(fleet),
     ...clusters.flatMap((cluster) => {
       const status = speakerOf(cluster, fleet);

@@ -26,6 +26,24 @@ export function storeFindings(stores: readonly StoreHealth[]): readonly Finding[
   );
 }
 
+/** Notices of stores that admit every client despite TLS, and of roots that stay open. */
+export function openStores(
+  { nodes }: FleetStatus,
+  stores: readonly StoreHealth[],
+): readonly Finding[] {
+  const roots = new Set(nodes.flatMap(({ status }) => status?.stores?.unclosedRoots ?? []));
+  const ofRoots = [...roots].toSorted().map((root) => {
+    const cause = `etcd's authentication guards only the doors of ${root}, not Meridian's own port`;
+    return notice("open", root, `${cause}: run \`etcdctl auth enable\` there again to close it`);
+  });
+  const open = stores.flatMap(({ name, isOpen }) => (isOpen ? name : []));
+  if (open.length === 0) return ofRoots;
+  const names = open.join(", ");
+  const cause = open.length === 1 ? `store ${names} is open` : `the stores ${names} are open`;
+  const remedy = "`meridian store set NAME --allow` admits only some";
+  return [notice("open", names, `${cause} to every team's clients: ${remedy}`), ...ofRoots];
+}
+
 /** The texts of the nodes' alarms that an alarm of a store repeats. */
 export function repeatedAlarms(
   { nodes }: FleetStatus,

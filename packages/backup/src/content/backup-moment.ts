@@ -10,6 +10,7 @@ import {
   type StoreRecord,
   storesPath,
   zonesPath,
+  sourceOf,
 } from "@meridian/tree";
 import type { Manifest, NodeRecord, Transaction } from "../archive/format.ts";
 import {
@@ -194,10 +195,12 @@ export class BackupMoment {
     const others = this.#others.map(({ manifest }) => manifest);
     const known = others.length > 0 ? others : await listBackups(this.location);
     const revision = highestRevision([this.manifest, ...known]);
+    const atMs = this.#timeWithin(store, coveredMs);
     return {
       ...content,
       store,
-      atMs: this.#timeWithin(store, coveredMs),
+      source: sourceOf(store, atMs),
+      atMs,
       revision: margins === 0 ? 0 : revision + margins * revisionMargin,
       sequenceGaps: margins,
       warnings: [...content.warnings, ...this.#doubts(store, endsInCopy)],

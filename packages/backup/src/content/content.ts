@@ -1,5 +1,5 @@
 import { OperatorError } from "@meridian/input";
-import { accountsName } from "@meridian/tree";
+import { accountsName, type ContentSource } from "@meridian/tree";
 import type { IStat, IStoreLease, IStoreNode } from "@meridian/wire";
 
 /** A node of a store, with its path below the root, and the zxids that clients saw. */
@@ -18,6 +18,8 @@ export interface Content {
   readonly sequenceGaps: number;
   readonly nodes: readonly ContentNode[];
   readonly leases: readonly IStoreLease[];
+  /** The store that it comes from, if that is known. */
+  readonly source?: ContentSource | undefined;
   /** Number of ephemeral znodes, or keys of unknown leases, that are left out. */
   readonly skipped: number;
   /** Sentences for the operator on how the content may differ from its source. */

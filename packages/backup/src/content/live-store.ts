@@ -1,5 +1,5 @@
 import type { Inventory, Meridian, Position } from "@meridian/client";
-import { isWithin, joinPath, shownAt, switchMark } from "@meridian/tree";
+import { isWithin, joinPath, shownAt, sourceOf, switchMark } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { lackInWords } from "../lacks.ts";
 import { recordOf } from "../recording.ts";
@@ -37,7 +37,8 @@ export async function contentOfStore(
   const after = await storeNamed(meridian, name);
   if (nodes.isSwitching || !nodes.hasRoot || after.id !== store.id || after.move !== store.move)
     throw unsettled(store);
-  return { ...(await nodes.finish(options)), store, revision, sequenceGaps: 0 };
+  const content = await nodes.finish(options);
+  return { ...content, store, source: sourceOf(store), revision, sequenceGaps: 0 };
 }
 
 async function storeNamed(meridian: Client, name: string): Promise<KnownStore> {

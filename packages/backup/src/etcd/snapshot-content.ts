@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { counted, InputError, OperatorError } from "@meridian/input";
-import { parentOf, pathOf } from "@meridian/tree";
+import { type ContentSource, parentOf, pathOf, sourceMark } from "@meridian/tree";
 import { CreateMode, type IStoreLease } from "@meridian/wire";
 import {
   accountsPath,
@@ -71,7 +71,15 @@ function contentIn(file: BoltReader): Content {
     nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
   addParents(nodes);
   const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
-  return { protocol: "etcd", nodes: [...nodes.values()], leases, warnings, ...numbers };
+  const source = sourceIn(file);
+  return { protocol: "etcd", nodes: [...nodes.values()], leases, source, warnings, ...numbers };
+}
+
+/** The private store that the file was saved from, if any. */
+function sourceIn(file: BoltReader): ContentSource | undefined {
+  for (const [name, value] of file.bucket("meta"))
+    if (name.toString() === sourceMark) return JSON.parse(value.toString()) as ContentSource;
+  return undefined;
 }
 
 /** The last version of each key by its node's path, and the file's revision. */

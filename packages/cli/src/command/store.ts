@@ -21,8 +21,8 @@ export function addStoreCommands(program: Command): void {
     "create <name>",
     "create a store, and print how to connect to it",
     [
-      "store create payments --protocol etcd --home europe --quota 2GiB",
-      "store create kafka --protocol zookeeper --port 23800",
+      "store create payments --protocol etcd --home europe --allow web",
+      "store create kafka --protocol zookeeper --port 23800 --allow-all",
       "store create staging --from-store payments",
       "store create legacy --from-snapshot etcd.db",
     ],
@@ -108,7 +108,11 @@ function withSettings(command: Command): Command {
   return command
     .option("--quota <size>", "maximum size of keys and values, such as 2GiB, or `none`", quotaFrom)
     .option("--allow <names...>", "common names or identities of the certificates that may connect")
-    .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
+    .addOption(
+      new Option("--allow-all", "admit every certificate, also those of other teams").conflicts(
+        "allow",
+      ),
+    )
     .option("--own-tls", "use the certificate and CA in the nodes' `doors.certificates`")
     .addOption(certs.choices(["required", "none"]))
     .option("--plain-text", "use no TLS at its doors; any program that reaches them may connect")

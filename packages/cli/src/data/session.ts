@@ -3,6 +3,7 @@ import { hasCode } from "@meridian/input";
 import type { ClientTls } from "@meridian/transport";
 
 import { commandCredentials } from "../connection/certificates.ts";
+import { claimsAdmin } from "../connection/admin-claim.ts";
 import { livingPlace } from "../connection/living-region.ts";
 import { refusedBy } from "../connection/refused.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
@@ -70,6 +71,7 @@ export async function openMeridian(
     sessionTimeoutMs: options.sessionTimeoutMs,
     signal: hopeless.signal,
     ...commandCredentials(),
+    claimsAdmin: claimsAdmin(),
     ...(options.tls && { tls: options.tls }),
   }).finally(() => {
     clearTimeout(noticeTimer);

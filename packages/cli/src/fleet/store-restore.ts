@@ -2,21 +2,19 @@ import {
   alterationsOf,
   contentOfStore,
   differenceOf,
-  type KnownStore,
   lossesOf,
   presentStores,
 } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { counted, escapeJson } from "@meridian/input";
-import { refuseWiderResidency, unknownClients, wasClosedSince } from "@meridian/migrate/restore";
-import { isPrivate } from "@meridian/tree";
+import { refuseWiderResidency } from "@meridian/migrate/restore";
+import type { IStore } from "@meridian/wire";
 
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { confirmLoss } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { inheritedPrivacy, lostPrivacy, openNativePort, strictestOf } from "./store-privacy.ts";
 import { compactionOf } from "./store-settings.ts";
 import { check, differenceInWords, readingOptions, send } from "./store-sending.ts";
 import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
@@ -32,6 +30,7 @@ import {
 /** Options for `store restore`. */
 export interface RestoreOptions extends SourceOptions {
   readonly yes?: true;
+  readonly acceptOpen?: true;
 }
 
 /** A source, with sentences on what the store will have differently, or will lose. */
@@ -54,13 +53,9 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
       const message = `there is no store ${name}: \`meridian store create\` takes the same source`;
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
-    const meant = { name, storeId: target.id };
+    const meant = { name, storeId: target.id, acceptOpen: options.acceptOpen };
     const read = await readSource(meridian, name, present, options);
-    const losses = [
-      ...(await lossesOf(meridian, target, read)),
-      ...lostPrivacy(target, await isClosed(meridian, read, present)),
-      ...(read.store?.id === target.id ? [] : openNativePort(target, read)),
-    ];
+    const losses = await lossesOf(meridian, target, read);
     const source = await announce(meridian, read, { root: target.root, losses }, options);
     if (options.dryRun) {
       await check(meant, source, options);
@@ -102,31 +97,25 @@ export async function create(
       throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
     }
     const read = await readSource(meridian, name, present, options);
-    const privacy = inheritedPrivacy(name, strictestOf(read.store, present), options);
-    const isChosen = privacy ?? options.allow ?? options.allowAll ?? options.ownTls;
-    if (read.store && !isChosen && (await isClosed(meridian, read, present)))
-      throw unknownClients(read.store);
     const compaction = read.store && compactionOf(read.store);
-    const desired = { ...compaction, ...desiredStore(name, options), ...privacy?.settings };
-    const losses = openNativePort({ ...desired, name, root }, read);
-    const source = await announce(meridian, read, { root, losses }, options);
-    if (privacy) note(privacy.sentence);
+    const desired = { ...compaction, ...desiredStore(name, options) };
+    const source = await announce(meridian, read, { root, losses: [] }, options);
     const target = { name, create: desired };
-    if (!dryRun) return await tellCreated(await send(target, source, options), options);
+    if (!dryRun) {
+      const store = await send(target, source, options);
+      if (!(options.allow ?? options.ownTls)) notePrivacy(store);
+      return await tellCreated(store, options);
+    }
     await check(target, source, options);
     return await tellPlan(source, undefined, options);
   });
 }
 
-/** Whether a source was private when it was read, is so now, or was so at its deletion. */
-async function isClosed(
-  meridian: Meridian,
-  { store, atMs }: Source,
-  present: readonly KnownStore[],
-): Promise<boolean> {
-  const source = strictestOf(store, present);
-  if (source === undefined) return false;
-  return isPrivate(source) || (await wasClosedSince(meridian, source, atMs ?? Infinity));
+/** Says so if the servers have made a clone as private as its source. */
+function notePrivacy({ name, allow, ownTls }: IStore): void {
+  const traits = [allow.length > 0 && `allows ${allow.join(", ")}`, ownTls && "has its own TLS"];
+  const text = traits.filter(Boolean).join(", and ");
+  if (text !== "") note(`like its source, store ${name} is private, and ${text}`);
 }
 
 /**

@@ -18,7 +18,7 @@ const progressMs = 2_000;
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** The store that gets content: a present one, or with `create` a new one. */
-type Target = Pick<SendingOptions, "name" | "storeId" | "create" | "prepare">;
+type Target = Pick<SendingOptions, "name" | "storeId" | "create" | "prepare" | "acceptOpen">;
 
 /** Makes content that of a store, and reports progress. A signal cancels it until the switch. */
 export async function send(

@@ -43,8 +43,8 @@ export async function create(name: string, options: CreateOptions): Promise<Exit
 
 /** The store that the flags of `store create` describe. */
 export function desiredStore(name: string, options: CreateOptions): Encodable<IStore> {
-  const { protocol, home, root } = options;
-  return { name, protocol, home, root, ...settingsOf(options) };
+  const { protocol, home, root, allowAll } = options;
+  return { name, protocol, home, root, allowAll, ...settingsOf(options) };
 }
 
 /** Prints how to connect to a new store. */

@@ -101,6 +101,7 @@ function storeHealth(
     doors,
     certificateEndMs,
     plainText,
+    isOpen: reports.some(({ isOpen }) => isOpen),
   };
 }
 

@@ -100,11 +100,13 @@ export class DesiredStates {
     });
   }
 
-  async #restore(store: string, { name, id, begin, commit }: IRestoreStoreRequest): Promise<void> {
+  async #restore(store: string, request: IRestoreStoreRequest): Promise<void> {
+    const { name, id, begin, commit, acceptOpen } = request;
     if (begin !== undefined) return await this.#begin(store, { name, id }, begin);
     const known = storeIn(this.#context.member.tree, store, name);
     if (commit !== undefined && known.restore?.id === id && known.restore.isCommitted !== true) {
-      const { parts, nodesLeft, phase } = await askHome(this.#context, known, { action: "check" });
+      const step = { action: "check", id, acceptOpen } as const;
+      const { parts, nodesLeft, phase } = await askHome(this.#context, known, step);
       if (parts !== commit.parts || (phase === "filling" && nodesLeft === 0) || parts === 0)
         throw blocked(`${parts} of ${commit.parts} parts have arrived; content needs its root`);
     }

@@ -1,6 +1,6 @@
 import { defaultDeadlineMs, sleep } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
-import { isTenant, type StoreRecord, storesPath } from "@meridian/tree";
+import { isPrivate, isTenant, type StoreRecord, storesPath } from "@meridian/tree";
 import {
   blocked,
   type Encodable,
@@ -19,6 +19,7 @@ import {
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { DoorsAsked } from "./node-doors.ts";
+import { StoreAdmission } from "./store-admission.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
 import { askHome, measureStore, sendWork, sendWorkTo } from "./store-messages.ts";
@@ -40,6 +41,7 @@ export class StoreCall {
   readonly #signal: AbortSignal;
   readonly #untilMs: number;
   readonly #doors: DoorsAsked;
+  readonly #admission: StoreAdmission;
   readonly #isTenant: boolean;
   #tableVersion = 0;
 
@@ -50,6 +52,7 @@ export class StoreCall {
     this.#signal = signal;
     this.#untilMs = context.clock.nowMs() + waitShare * deadlineMs;
     this.#doors = new DoorsAsked(context);
+    this.#admission = new StoreAdmission(context, this.#doors, caller);
   }
 
   async list({ name, withRemoved }: IStoresRequest): Promise<readonly View[]> {
@@ -61,7 +64,7 @@ export class StoreCall {
 
   async create(create: IStore): Promise<View> {
     const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
-    await this.#table();
+    await this.#admission.checkNew(create, await this.#table());
     await this.#request({ id, create });
     const record = await this.#follow(id, ({ creation }) => creation === undefined);
     return await this.#ready(created(create.name, record));
@@ -70,7 +73,10 @@ export class StoreCall {
   /** If a door cannot follow the new settings, the old ones return. */
   async set(store: IStore, names: readonly string[]): Promise<View> {
     const fields = fieldsIn(names);
+    if (names.some((it) => /^allow(?:_a|A)ll$/.test(it)) && !store.allowAll && !isPrivate(store))
+      throw refused("`allow_all` is off: name the certificates that may connect in `allow`");
     const old = named(await this.#table(), store.name);
+    await this.#admission.checkChange(old, store, fields);
     const hasDoorField = doorFields.some((field) => fields.includes(field));
     const before = hasDoorField ? await this.#view(old) : undefined;
     const apply = async (values: View) => {
@@ -129,19 +135,31 @@ export class StoreCall {
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
-    const { id, begin, part, commit, cancel, check, retire } = restore;
+    const { id, check, retire } = restore;
     refuseMalformed(restore);
     if (retire !== undefined) return await this.#request({ id, restore }).then(() => ({}));
     const table = await this.#table();
     // Every later use of this table finds the same store, and passes on its id.
     if (restore.storeId) meant(table, restore);
-    if (check !== undefined) return { progress: await this.#check(table, restore, check) };
+    const given = restore.begin ?? check?.begin;
+    const begin = given && (await this.#admission.begun(restore, given, table));
+    const response = check
+      ? { progress: await this.#check(table, restore, { ...check, begin }) }
+      : await this.#step(table, { ...restore, begin });
+    return { ...response, knowsSource: true };
+  }
+
+  async #step(
+    table: readonly StoreRecord[],
+    restore: IRestoreStoreRequest,
+  ): Promise<Encodable<IRestoreStoreResponse>> {
+    const { id, begin, part, commit, cancel, acceptOpen } = restore;
     if (begin?.create !== undefined) return await this.#beginNew(restore);
     const record = table.find((it) => it.id === storeIdOf(id)) ?? named(table, restore.name);
     if (commit !== undefined) return await this.#commit(record, restore);
     if (part !== undefined) {
       if (record.restore?.id !== id) throw cancelled(record);
-      await this.#askHome(record, { action: "fill", id, part });
+      await this.#askHome(record, { action: "fill", id, part, acceptOpen });
     } else if (record.state !== "deleted") await this.#request({ id: record.id, restore });
     if (cancel !== undefined) await this.#follow(record.id, ({ state }) => state !== "deleting");
     return {};
@@ -150,13 +168,13 @@ export class StoreCall {
   /** Takes a step of a dry run to the clusters that would take the real step. */
   async #check(
     table: readonly StoreRecord[],
-    { name, id }: IRestoreStoreRequest,
+    { name, id, acceptOpen }: IRestoreStoreRequest,
     check: IRestoreCheck,
   ): Promise<ICheckProgress | undefined> {
     const { begin } = check;
     const progress = begin ? await this.#checkBegin(table, { name, id }, begin) : check.progress;
     if (progress === undefined) throw refused("a check needs `begin`, or the last `progress`");
-    const checkStep = { name, id, check: { ...check, progress } };
+    const checkStep = { name, id, acceptOpen, check: { ...check, progress } };
     return (await sendWorkTo(this.#context, progress.home, { checkStep })).progress;
   }
 

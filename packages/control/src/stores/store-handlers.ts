@@ -38,7 +38,7 @@ export function storeHandlers(
     },
     async work({ wish: desired, step, checkWish, checkStep }) {
       if (checkStep?.check !== undefined)
-        return { progress: await home.check(checkStep.name, checkStep.check) };
+        return { progress: await home.check(checkStep, checkStep.check) };
       if (checkWish !== undefined) return await dryStates.record(checkWish).then(() => ({}));
       if (step !== undefined) return await home.take(step);
       if (desired === undefined) throw refused("`wish` or `step` is required");

@@ -16,6 +16,7 @@ import {
   type Encodable,
   type ICheckProgress,
   type IRestoreCheck,
+  type IRestoreStoreRequest,
   type IStorePart,
   type IStoreStep,
   type IStoreWorkResponse,
@@ -25,6 +26,7 @@ import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { hasDataAlready } from "./store-edits.ts";
 import { contentIn } from "./store-parts.ts";
+import { refuseLostAuthentication } from "./store-privacy.ts";
 
 /** How long a step waits for the table that it was sent under. */
 const tableMs = 4_000;
@@ -54,7 +56,8 @@ export class StoreHome {
     const { root, action, id, part } = step;
     const record = await this.#recordFor(step);
     if (action === "prepare") return { isEmpty: await this.#prepare(record) };
-    if (action === "fill" && part !== undefined) await this.#fill(record, id, part);
+    if (action === "fill" && part !== undefined) await this.#fill(record, step, part);
+    if (action === "check" && id !== "" && !step.acceptOpen) this.#refuseOpening(record, "end");
     if (action === "advance") await this.#advance(record, id);
     const { stores } = this.#context.member.tree;
     const { progress, nodeCount: nodesLeft } = stores.incoming.get(root) ?? {};
@@ -67,7 +70,10 @@ export class StoreHome {
    * Runs the checks of `take` for a step of a dry run, and changes nothing.
    * @throws {MeridianError} as the real step would.
    */
-  async check(name: string, { begin, part, progress }: IRestoreCheck): Promise<ICheckProgress> {
+  async check(
+    { name, acceptOpen }: IRestoreStoreRequest,
+    { begin, part, progress }: IRestoreCheck,
+  ): Promise<ICheckProgress> {
     if (progress === undefined) throw refused("a part's check needs the last `progress`");
     const { member, tables } = this.#context;
     const { root, lastPath } = progress;
@@ -85,6 +91,7 @@ export class StoreHome {
     this.#refuseGrowth(filled);
     const fault = faultOfOrder(root, lastPath, content.nodes);
     if (fault !== undefined) throw refused(fault);
+    if (!acceptOpen) refuseLostAuthentication(tree, { name, root, lastPath }, content.nodes);
     return { ...progress, ...filled, lastPath: content.nodes.at(-1)?.path ?? lastPath };
   }
 
@@ -130,7 +137,11 @@ export class StoreHome {
     return isEmpty(member.tree, store) && member.backendIn?.(store.root) === undefined;
   }
 
-  async #fill(record: StoreRecord, id: string, part: IStorePart): Promise<void> {
+  async #fill(
+    record: StoreRecord,
+    { id, acceptOpen }: IStoreStep,
+    part: IStorePart,
+  ): Promise<void> {
     const { tree } = this.#context.member;
     const { name, root, creation: { quotaBytes = 0 } = {} } = record;
     const { progress, bytes = 0, nodeCount: nodes = 0 } = tree.stores.incoming.get(root) ?? {};
@@ -138,7 +149,14 @@ export class StoreHome {
     if (part.number <= (progress?.parts ?? 0)) return;
     const content = contentIn(tree, record, part);
     this.#refuseGrowth(grownBy({ name, root, quotaBytes, bytes, nodes }, content));
+    if (!acceptOpen) this.#refuseOpening(record, content.nodes);
     await this.#submit(root, id, { ...content, part: part.number });
+  }
+
+  #refuseOpening({ name, root }: StoreRecord, nodes: ContentPart["nodes"] | "end"): void {
+    const { tree } = this.#context.member;
+    const { phase = "filling", lastPath = "" } = tree.stores.incoming.get(root)?.progress ?? {};
+    if (phase === "filling") refuseLostAuthentication(tree, { name, root, lastPath }, nodes);
   }
 
   #refuseGrowth(filled: Filled): void {

@@ -3,6 +3,7 @@ import { chosenSessionOf, leaseOf, modeOf, secretOf, sessionOf } from "@meridian
 import {
   accountsName,
   type Change,
+  closingRoot,
   type ContentPart,
   dataBytesMax,
   impliedSequence,
@@ -37,7 +38,16 @@ export function contentIn(tree: Tree, record: Target, part: IStorePart): Content
     if (owner === undefined) throw refused(`the lease ${lease} of ${quote(path)} was not sent`);
     return owner;
   };
-  const nodes = part.nodes.map((node) => changeOf(record, node, ownerOf(node)));
+  // Programs may rely on a store whose authentication guards only its doors.
+  const staysOpen = tree.stores.authentication.present.get(record.root) === "doors";
+  const nodes = part.nodes.map((node) => {
+    const closes = node.path === `/${accountsName}` && record.protocol === "etcd" && !staysOpen;
+    return changeOf(
+      record,
+      closes ? { ...node, data: closingRoot(node.data) } : node,
+      ownerOf(node),
+    );
+  });
   return { nodes, leases: [...leases.values()] };
 }
 

@@ -36,7 +36,9 @@ const settable: readonly string[] = [...doorFields, "quotaBytes", "strictReads"]
 
 /** Spells the names of fields as messages have them. @throws {MeridianError} BAD_ARGUMENTS */
 export function fieldsIn(names: readonly string[]): readonly string[] {
-  const fields = names.map((it) => it.replaceAll(/_(.)/g, (_, next: string) => next.toUpperCase()));
+  const fields = names
+    .map((it) => it.replaceAll(/_(.)/g, (_, next: string) => next.toUpperCase()))
+    .map((it) => (it === "allowAll" ? "allow" : it));
   const unknown = fields.find((field) => !settable.includes(field));
   if (fields.length > 0 && unknown === undefined) return fields;
   const cause = unknown === undefined ? "no field is named" : `"${unknown}" cannot be set`;
@@ -85,6 +87,7 @@ export function settingsOver(
   const needsTls = given.allow ?? given.ownTls ?? given.noClientCerts;
   const kept = {
     ...removed,
+    ...(spec.allowAll && { allow: undefined }),
     ...(given.allow && { noClientCerts: undefined }),
     ...(needsTls && { plainText: undefined }),
   };

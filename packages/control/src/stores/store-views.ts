@@ -1,6 +1,13 @@
 import { utf8Text } from "@meridian/merge";
 import { RemoteTree, storeReportsForTenants } from "@meridian/serving";
-import { hasDoors, parseQuotas, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
+import {
+  hasDoors,
+  isPrivate,
+  parseQuotas,
+  parseStores,
+  type StoreRecord,
+  storesPath,
+} from "@meridian/tree";
 import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
 import { PlatformReports } from "../health/store-health.ts";
@@ -52,6 +59,7 @@ export async function viewsOf(
     return {
       ...record,
       state: state === "serving" ? (activity ?? state) : state,
+      allowAll: !isPrivate(record),
       home,
       strictReads,
       quotaBytes: creation?.quotaBytes || quotas.find(({ path }) => path === root)?.bytesMax,

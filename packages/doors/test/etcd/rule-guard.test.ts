@@ -155,3 +155,26 @@ test("the check of a range visits a bounded number of keys, whatever their ACLs"
   // Neither walk can finish, so the range is refused.
   expect(may(guard, "read", "/pods/", "/pods/b")).toBe(false);
 });
+
+test("etcd's authentication closes a root at every door but its own", () => {
+  const zones = Buffer.from(JSON.stringify([{ prefix: "/", consistency: "strict" }]));
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, identities: ["super:a"] };
+  const data = Buffer.from(JSON.stringify({ enabled: true, closesRoot: true }));
+  const path = "/app/vault/%!accounts";
+  const operations: Operation[] = [
+    { kind: "bootstrap", cluster: "global", regions: [], zones },
+    { kind: "create", path, data, mode: "persistent", ttlMs: 0, parents: true },
+  ];
+  const tree = new Tree();
+  operations.forEach((operation, at) => tree.apply(at + 1, 1, { ...issued, operation }));
+  const doorAt = (root: string) => new RuleGuard({ root, tree, pathOf: (it) => pathOf(root, it) });
+  for (const use of ["read", "watch", "write", "erase"] as const) {
+    expect(may(doorAt("/app/vault"), use, "/db")).toBe(true);
+    expect(may(doorAt("/app"), use, "/other")).toBe(true);
+    expect(may(doorAt("/app"), use, "/vault/db")).toBe(false);
+    expect(may(doorAt("/app/vault/db"), use, "/password")).toBe(false);
+  }
+  expect(may(doorAt("/app"), "erase", "\0", "\0")).toBe(false);
+  expect(doorAt("/app/vault/db").mayManage([])).toBe(false);
+  expect(doorAt("/app/vault").mayManage([])).toBe(true);
+});

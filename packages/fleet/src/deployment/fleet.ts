@@ -110,7 +110,9 @@ function checkBackends(fleet: Fleet, node: FleetNode, config: NodeConfig): void 
 
 /** An error that names each store of the file that cannot be created, if there is one. */
 export function impossibleStores(fleet: Fleet): ConfigError | undefined {
-  const faults = storeFaults(fleet.nodes.map(({ name }) => nodeConfig(fleet, name)));
+  const platformName = fleet.document.platform;
+  const configs = fleet.nodes.map(({ name }) => ({ ...nodeConfig(fleet, name), platformName }));
+  const faults = storeFaults(configs);
   const remarks = fleet.nodes.flatMap((node) =>
     faults
       .filter((fault) => fault.node === node.name)

@@ -12,6 +12,7 @@ import {
   regionsPath,
   revocationsPath,
   storesPath,
+  withoutTokenKey,
 } from "@meridian/tree";
 import { storeRoots, type Unrestored } from "./table.ts";
 
@@ -42,7 +43,9 @@ export async function keptRules(
     if (path === named || !(isRule || (nameOf(path) === "token" && tokenIn(saved) >= 0))) continue;
     try {
       const present = await meridian.get(path, isRule ? { consistency: "strict" } : {});
-      if (isRule ? !saved.equals(present.data) : tokenIn(present.data) > tokenIn(saved))
+      if (
+        isRule ? !asRead(path, saved).equals(present.data) : tokenIn(present.data) > tokenIn(saved)
+      )
         kept.push(path);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
@@ -50,6 +53,11 @@ export async function keptRules(
     }
   }
   return { kept, refused };
+}
+
+/** A read leaves out the key that signs etcd's tokens. */
+function asRead(path: string, data: Buffer): Buffer {
+  return nameOf(path) === accountsName ? Buffer.from(withoutTokenKey(data)) : data;
 }
 
 /** Whether a node holds an index of a log, which may mean another revision now. */

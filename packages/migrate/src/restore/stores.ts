@@ -8,7 +8,7 @@ import type {
 } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
-import { isPrivate, isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
+import { isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
 import type { Unrestored } from "./table.ts";
 import { homeToName, restoreStoreZone } from "./store-zone.ts";
 import { refuseWiderResidency } from "./zones.ts";
@@ -174,8 +174,7 @@ async function createSaved(
   content: Awaited<ReturnType<BackupMoment["contentOf"]>>,
   { send }: RunOptions,
 ): Promise<void> {
-  const { store: saved, atMs } = content;
-  if (await wasClosedSince(meridian, saved, atMs)) throw unknownClients(saved);
+  const { store: saved } = content;
   const create = { ...saved, home: await homeToName(meridian, saved) };
   let refusal: MeridianError | undefined;
   const prepare = async (): Promise<void> => {
@@ -207,32 +206,6 @@ export function anotherStore(name: string): InputError {
     `the backup's data is not that of the present store ${name}, but of an earlier one: ` +
       "to replace all that the store has, run " +
       `\`meridian store restore ${name} --from LOCATION --from-store ${name}\``,
-  );
-}
-
-/**
- * Whether a store was open at the moment that is restored, and private when it was deleted. The
- * platform no longer knows whom it allowed.
- */
-export async function wasClosedSince(
-  meridian: Pick<Meridian, "get">,
-  saved: StoreRecord,
-  atMs: number,
-): Promise<boolean> {
-  if (isPrivate(saved)) return false;
-  const { presentTable } = await import("@meridian/backup");
-  return (await presentTable(meridian)).some(({ id, root, privateUntilMs }) => {
-    if (privateUntilMs === undefined) return false;
-    // A store gets another id if it is removed and brought back.
-    return id === saved.id || (root === saved.root && privateUntilMs >= atMs);
-  });
-}
-
-/** The refusal to create an open store from one that `wasClosedSince`. */
-export function unknownClients({ name }: StoreRecord): InputError {
-  return new InputError(
-    `store ${name} was open at that moment, but private when it was deleted: give ` +
-      "`meridian store create --from` its clients with --allow or --own-tls, or add --allow-all",
   );
 }
 

@@ -5,6 +5,7 @@ import type { StoreConfig } from "./stores-schema.ts";
 
 /** A store of a file, with the fields of the admin API. An empty `autoCompaction` means off. */
 export interface DesiredStore extends StoreDraft {
+  readonly allowAll?: boolean | undefined;
   readonly home?: string | undefined;
   readonly quotaBytes?: number | undefined;
   readonly strictReads?: "local" | "owner" | undefined;

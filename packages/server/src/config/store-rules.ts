@@ -5,6 +5,7 @@ import {
   isWithin,
   parseZones,
   storesPath,
+  unmatchedInStore,
   type ZoneTable,
 } from "@meridian/tree";
 
@@ -28,16 +29,19 @@ export interface StoreFault {
  */
 export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[] {
   const faults = new Map<string, StoreFault>();
+  const regions = [...new Set(nodes.flatMap((it) => [it.region, ...Object.keys(it.regions)]))];
   const distinct = new Map(nodes.toReversed().map((it) => [JSON.stringify(it.stores), it]));
   for (const config of distinct.values()) {
     const specs = desiredStores(config.stores);
     const zones = zonesOf(config);
     for (const [at, spec] of specs.entries()) {
-      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...given } = spec;
+      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...rest } = spec;
+      const { allowAll: _all, ...given } = rest;
       const isOff = Object.keys(spec.autoCompaction ?? {}).length === 0;
       const record = isOff ? { ...given, autoCompaction: undefined } : given;
       const message =
         faultOfStore(record, specs.slice(0, at)) ??
+        unmatchedInStore(spec, { platform: config.platformName, regions }) ??
         faultOfHome(spec, config) ??
         faultOfRoot(spec, nodes, zones) ??
         faultOfNodes(spec, nodes, zones);

@@ -24,6 +24,7 @@ export interface StoreConfig {
   readonly quota?: string | undefined;
   readonly root?: string | undefined;
   readonly allow?: readonly string[] | undefined;
+  readonly allowAll?: boolean | undefined;
   readonly ownTls?: boolean | undefined;
   readonly clientCerts?: "required" | "none" | undefined;
   readonly plainText?: boolean | undefined;
@@ -68,9 +69,11 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
       allow: z
         .array(z.string().min(1))
         .optional()
-        .describe(
-          "Common names or identities of the certificates that may connect; all by default.",
-        ),
+        .describe("Common names or identities of the certificates that may connect."),
+      allowAll: z
+        .boolean()
+        .optional()
+        .describe("Admits every certificate. With TLS, a store needs this, `allow` or `ownTls`."),
       ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
       clientCerts: z
         .enum(["required", "none"])

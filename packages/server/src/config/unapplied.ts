@@ -56,7 +56,10 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
     usual: "not set",
     flags: (names, it) => (it.allow ? `--allow ${quoted(names)}` : "--allow-all"),
   },
-  ownTls: { usual: "false", flags: (_, it) => (it.ownTls ? "--own-tls" : "--no-own-tls") },
+  ownTls: {
+    usual: "false",
+    flags: (_, it) => (it.ownTls ? "--own-tls" : `--no-own-tls${it.allow ? "" : " --allow-all"}`),
+  },
   noClientCerts: {
     usual: "false",
     flags: (_, it) => `--client-certs ${it.noClientCerts ? "none" : "required"}`,
@@ -119,13 +122,16 @@ function unappliedOf(desired: DesiredStore, there: RunningStore): readonly strin
   const told = (some: readonly Mismatch[], remedy: string): readonly string[] =>
     some.length === 0 ? [] : [[...some.map(inWords), remedy].join("; ")];
   const settable = all.filter(flagsOf);
+  const flags = [...new Set(settable.flatMap((it) => flagsOf(it)?.split(/ (?=--allow-all)/)))].join(
+    " ",
+  );
   const moved = all.filter(({ key }) => key === "home");
   const fixed = all.filter((it) => !settable.includes(it) && !moved.includes(it));
   return [
     ...told(fixed, "no command changes that: correct the file, or create another store"),
     ...told(moved, `run \`meridian store move ${name} --to ${desired.home}\``),
     // One command sets them all, since some are valid only together.
-    ...told(settable, `run \`meridian store set ${name} ${settable.map(flagsOf).join(" ")}\``),
+    ...told(settable, `run \`meridian store set ${name} ${flags}\``),
   ];
 }
 

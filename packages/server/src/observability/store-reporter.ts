@@ -7,7 +7,7 @@ import type { MeasuredStore } from "@meridian/metrics";
 import type { GroupMember } from "@meridian/replica";
 import { type Pipeline, shownReports } from "@meridian/serving";
 import type { RenewedTls, Services } from "@meridian/transport";
-import { hasDoors, shownAt, type StoreRecord, storesPath } from "@meridian/tree";
+import { admitsAll, hasDoors, shownAt, type StoreRecord, storesPath } from "@meridian/tree";
 import type { IStoreData, IStoreDoor, IStoreReport, IStoreReports } from "@meridian/wire";
 
 import type { Doors } from "../listeners/doors.ts";
@@ -68,7 +68,9 @@ export class StoreReporter {
   reportsFor(identities: readonly string[]): IStoreReports {
     const { tree } = this.#sources.member;
     const { tableVersion } = this;
-    return shownReports(tree, identities, { tableVersion, stores: this.#reports() });
+    const { present } = tree.stores.authentication;
+    const unclosedRoots = [...present].flatMap(([root, it]) => (it === "doors" ? root : []));
+    return shownReports(tree, identities, { tableVersion, stores: this.#reports(), unclosedRoots });
   }
 
   /** The stores' health, as far as this node alone can judge it. */
@@ -92,7 +94,7 @@ export class StoreReporter {
 
   /** Reads each of the node's tables once, so that the work is linear in the number of stores. */
   #reports(): IStoreReport[] {
-    const { member, uses } = this.#sources;
+    const { member, uses, tls } = this.#sources;
     const records = this.#records;
     if (records.length === 0) return [];
     const timeMs = Math.floor(member.clock.wallMs());
@@ -117,6 +119,7 @@ export class StoreReporter {
         home,
         timeMs,
         plainText,
+        isOpen: tls !== undefined && !plainText && admitsAll(record),
         latencies,
         ...door,
         data: home === member.place.cluster && member.vouches ? dataOf(record) : undefined,

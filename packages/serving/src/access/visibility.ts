@@ -1,4 +1,5 @@
 import {
+  isAccountsPath,
   isTenant,
   type AccessRules,
   type Change,
@@ -12,6 +13,7 @@ import {
   type StoreGuard,
   type Tree,
   type Verb,
+  withoutTokenKey,
   zonesPath,
 } from "@meridian/tree";
 import type { IStoreReports } from "@meridian/wire";
@@ -29,6 +31,8 @@ export interface Reader {
    * Whether the caller is exempt from ACLs, because it copies the tree for a backup or a replica.
    */
   readonly isExempt?: boolean;
+  /** Whether the caller is a replica or a backup, which needs the key that signs etcd's tokens. */
+  readonly isCopying?: boolean;
 }
 
 /** The requirements that a caller must meet to see a znode. */
@@ -87,10 +91,11 @@ export type Sighting = Pick<Change, "path" | "acl">;
  */
 export function hiddenBy(
   tree: Tree,
-  { identities, region, isExempt }: Reader,
+  reader: Reader,
   aspect: Aspect,
   node: Sighting,
 ): "residency" | "rules" | "store" | "secret" | "acl" | undefined {
+  const { identities, region, isExempt } = reader;
   const { permissions, isKept } = needs[aspect];
   const { path } = node;
   if (tree.isRestricted) {
@@ -101,10 +106,29 @@ export function hiddenBy(
   const { rules } = tree;
   if (rules !== undefined && !rulesShow(rules, identities, aspect, path)) return "rules";
   const { guard } = tree.stores;
-  if (guard !== undefined && refuseByStores(guard, identities, aspect, path))
-    return guard.refuseSecret(identities, path) ? "secret" : "store";
+  const ofStores = guard && hiddenByStores(guard, reader, aspect, path);
+  if (ofStores !== undefined) return ofStores;
   if (permissions === 0 || isExempt === true) return undefined;
   return aclPermits(tree, identities, permissions, node) ? undefined : "acl";
+}
+
+function hiddenByStores(
+  guard: StoreGuard,
+  { identities, isCopying }: Reader,
+  aspect: Aspect,
+  path: string,
+): "store" | "secret" | undefined {
+  if (refuseByStores(guard, identities, aspect, path))
+    return guard.refuseSecret(identities, path) ? "secret" : "store";
+  if (!guard.hasAccounts || isCopying === true) return undefined;
+  // A read leaves the key out of a root's accounts, but a change is shared by all its readers.
+  const isShared = aspect === "events" || needs[aspect].isKept === true;
+  return isShared && isAccountsPath(path) ? "secret" : undefined;
+}
+
+/** A znode's data as a read returns it. */
+export function shownData(path: string, data: Uint8Array): Uint8Array {
+  return isAccountsPath(path) ? withoutTokenKey(data) : data;
 }
 
 /** Like `hiddenBy`, for a lost value or a receipt, which keep the ACL of their time. */
@@ -185,7 +209,7 @@ export function shownReports(
       tree.stores.at(root)?.id === id && !refuseVerb(tree, identities, "read", root),
   );
   const shown = { ...reports, stores };
-  return isTenant(identities) ? storeReportsForTenants(shown) : shown;
+  return isTenant(identities) ? { ...storeReportsForTenants(shown), unclosedRoots: [] } : shown;
 }
 
 /**
@@ -226,7 +250,7 @@ export function refuseHidden(
   if (cause === "residency") return refuseOutside(tree, region, () => [path]) ?? notKept(path);
   const { guard } = tree.stores;
   if ((cause === "store" || cause === "secret") && guard)
-    return refuseByStores(guard, identities, aspect, path);
+    return refuseByStores(guard, identities, aspect, path) ?? keyWithheld(path);
   if (cause === "acl" || rules === undefined) {
     const remedy = "ask its owner for read permission";
     return denied(`the access control list of ${path} does not permit reading it; ${remedy}`);
@@ -271,6 +295,10 @@ const anonymous: readonly string[] = [];
 
 function denied(message: string): Refusal {
   return { code: "PERMISSION_DENIED", message };
+}
+
+function keyWithheld(path: string): Refusal {
+  return denied(`${path} has the key that signs auth tokens, and cannot be watched`);
 }
 
 function notKept(path: string): Refusal {

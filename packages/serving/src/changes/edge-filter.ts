@@ -1,7 +1,7 @@
 import {
   type Change,
   type EdgeConsumer,
-  mayCopy,
+  mayCopyToEdge,
   type Transaction,
   type Tree,
 } from "@meridian/tree";
@@ -23,7 +23,7 @@ export function withinEdge(
   edge: EdgeConsumer,
 ): Transaction | undefined {
   if (!tree.sparesEdges || transaction.changes.length === 0) return transaction;
-  const isCopied = ({ path }: Change): boolean => mayCopy(tree.ownership(path), path, edge);
+  const isCopied = ({ path }: Change): boolean => mayCopyToEdge(tree.ownership(path), path, edge);
   if (transaction.changes.every(isCopied)) return transaction;
   const changes = transaction.changes.filter(isCopied);
   return changes.length === 0 ? undefined : { ...transaction, changes };

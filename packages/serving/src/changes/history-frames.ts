@@ -1,7 +1,7 @@
 import {
   type EdgeConsumer,
   type HistoryEntry,
-  isWithin,
+  isAsked,
   selectedBy,
   type Transaction,
 } from "@meridian/tree";
@@ -105,7 +105,7 @@ export class HistoryFrames {
       const asked = this.#filter(transaction);
       const passed = asked ? access.pass(tree, asked) : copyNotice(tree, transaction, this.#open);
       // The key includes the region, and residency treats all callers in a region alike.
-      isShared &&= passed === asked || (access.isExempt && asked !== undefined);
+      isShared &&= passed === asked || (access.seesAll(tree) && asked !== undefined);
       if (passed === undefined) continue;
       if ("code" in passed) return passed;
       indexes.push(index);
@@ -158,7 +158,7 @@ export class HistoryFrames {
     const { ownOnly, prefixes, region } = this.#open;
     const { tree } = this.#member;
     const within = tree.isRestricted ? region : "";
-    const edge = tree.sparesEdges ? this.#edge : undefined;
+    const edge = tree.sparesEdges ? this.#edge : prefixes.length > 0 && this.#edge !== undefined;
     // A path may contain spaces and commas.
     return (
       JSON.stringify([ownOnly, from, to, prefixes, within, edge]) + (this.#selected?.key ?? "")
@@ -182,9 +182,9 @@ export class HistoryFrames {
     const selected = this.#selected;
     if (permitted === undefined || (prefixes.length === 0 && !selected)) return permitted;
     if (permitted.changes.length === 0) return permitted;
+    const filter = { prefixes, edge: this.#edge };
     const changes = permitted.changes.filter(({ path }) => {
-      if (selected?.has(path) === false) return false;
-      return prefixes.length === 0 || prefixes.some((prefix) => isWithin(path, prefix));
+      return selected?.has(path) !== false && isAsked(filter, path);
     });
     return changes.length === 0 ? undefined : { ...permitted, changes };
   }

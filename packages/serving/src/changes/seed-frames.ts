@@ -35,7 +35,7 @@ export function* seedFrames(
   let bound = { actual: "", sent: "" };
   for (const range of tree.seed(filter, bytesMax)) {
     // The tree has already omitted znodes that residency excludes from the region.
-    const nodes = access.isExempt ? range.nodes : access.select(tree, range.nodes);
+    const nodes = access.seesAll(tree) ? range.nodes : access.select(tree, range.nodes);
     if ("code" in nodes) return nodes;
     // A range ends at the last path examined. If that path is hidden, the range ends earlier, and
     // the next range begins there.

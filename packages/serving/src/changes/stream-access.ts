@@ -27,6 +27,7 @@ export class StreamAccess implements Reader {
   readonly identities: readonly string[];
   readonly region: string;
   readonly isExempt: boolean;
+  readonly isCopying: boolean;
   /** The paths that the stream follows. */
   readonly roots: readonly string[];
   readonly #skipsHidden: boolean;
@@ -39,9 +40,16 @@ export class StreamAccess implements Reader {
     this.identities = identitiesOf(caller, open.unpacks);
     this.region = regionOf(caller, open.region);
     this.isExempt = !open.skipsHidden && (isUnguarded(caller) || isAdministrator(this.identities));
+    this.isCopying = open.takesInventory || this.identities.includes("super:node");
     this.roots = open.prefixes.length === 0 ? ["/"] : open.prefixes;
     this.#skipsHidden = open.skipsHidden;
     this.#skipsSecrets = open.skipsHidden || !open.takesInventory;
+  }
+
+  /** Whether nothing but a residency can hide a znode from the caller. */
+  seesAll({ stores }: Tree): boolean {
+    if (!this.isExempt || stores.guard?.hasAccounts !== true) return this.isExempt;
+    return this.isCopying && isAdministrator(this.identities);
   }
 
   /** The part of a transaction that the caller may see; undefined if there is none. */
@@ -57,7 +65,7 @@ export class StreamAccess implements Reader {
 
   /** The changes that the caller may see. Returns the input array if all of them are visible. */
   select(tree: Tree, changes: readonly Change[]): readonly Change[] | Refusal {
-    if ((this.isExempt && !tree.isRestricted) || isOpenToAll(tree, changes)) return changes;
+    if ((this.seesAll(tree) && !tree.isRestricted) || isOpenToAll(tree, changes)) return changes;
     const shown: Change[] = [];
     for (const change of changes) {
       const cause = hiddenBy(tree, this, "changes", change);

@@ -6,7 +6,7 @@ import {
   type INode,
   type IResponse,
 } from "@meridian/wire";
-import { hiddenBy, mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
+import { hiddenBy, mayHide, type Reader, refuseHidden, shownData } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
 import type { LaterParts } from "./respond.ts";
@@ -209,7 +209,8 @@ function readChild(
   if (child === undefined) return unreadChild(name, cause);
   const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
-  const shown = withData ? { path: name, stat, data: tree.read(path)?.data } : { path: name, stat };
+  const data = withData ? tree.read(path)?.data : undefined;
+  const shown = data ? { path: name, stat, data: shownData(path, data) } : { path: name, stat };
   // The SDK of 0.6.0 skips a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
 }

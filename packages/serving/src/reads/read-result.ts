@@ -8,7 +8,7 @@ import {
   validatePath,
 } from "@meridian/tree";
 import type { Encodable, IMultiRead, IReadResult, IRequest, IResponse } from "@meridian/wire";
-import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
+import { mayHide, type Reader, refuseHidden, shownData } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { responseBytes } from "../streams/frame-packer.ts";
@@ -90,7 +90,8 @@ function readNode(tree: Tree, path: string): Encodable<IResponse> {
   if (found === undefined) return noNode(path);
   const { data, stat } = found;
   const isMarked = data.byteLength === 0 && stat.version === 0 && hasNullMark(tree, path);
-  const node = { path, data, isNull: data === nullData || isMarked, stat: encodeStat(stat) };
+  const isNull = data === nullData || isMarked;
+  const node = { path, data: shownData(path, data), isNull, stat: encodeStat(stat) };
   const siblings = stat.origin === undefined ? [] : siblingsOf(tree, path);
   return { node: siblings.length === 0 ? node : { ...node, siblings } };
 }

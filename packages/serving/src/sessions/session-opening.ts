@@ -182,8 +182,8 @@ export class SessionOpening {
       return stream.farewell(refusal);
     }
     const { identities = [] } = stream.peer;
-    // A door names its own root.
-    const claimed = stream.peer.door === undefined ? hello.store : "";
+    // A door names its own root. Without TLS, it has no identity at another node.
+    const claimed = stream.peer.door === undefined && isTenant(identities) ? hello.store : "";
     const unsettled =
       tree.stores.guard?.refuse(identities, "lock", claimed) ??
       this.refuseUnsettled(hello.store, hello.storeId);
@@ -268,13 +268,14 @@ export class SessionOpening {
   }
 
   /**
-   * Whether a tenant claims a session that a private store denies it. That includes every lease:
+   * Whether a tenant claims a session that a guarded root denies it. That includes every lease:
    * its secret follows from its id, and a new one that names no store would appear in all of them.
    */
   #isOfOtherTenant(claim: Claim, { identities = [], door }: Partial<Caller>): boolean {
     const { tree } = this.#member;
     const { guard } = tree.stores;
-    if (guard === undefined || guard.roots.length === 0 || !isTenant(identities)) return false;
+    if (guard === undefined || !isTenant(identities)) return false;
+    if (guard.roots.length + guard.closedRoots.length === 0) return false;
     const session = tree.session(claim.sessionId);
     if (isLease(session ?? claim)) return true;
     const isDenied = (path: string): boolean => Boolean(guard.refuse(identities, "lock", path));

@@ -70,7 +70,7 @@ test.for([
 ] as const)("a rule for %s at %s leaves a stranger with %j", async ([to, prefix, code]) => {
   const node = nodeWith();
   grant(node, to, prefix);
-  const backup = node.follow(bob, 0, { prefixes: [root] });
+  const backup = node.follow(bob, 0, { prefixes: [root], takesInventory: true });
   await node.settle();
   expect([backup.code, backup.text.includes("SECRET")]).toEqual([code, code === ""]);
   expect(apply(node, bob.identities!, set(root))).toBe(code);

@@ -4,8 +4,11 @@ import { provedBy } from "../identity/proved-identities.ts";
 import type { Caller } from "../streams/stream.ts";
 import { identitiesOfToken } from "./admission/token-gate.ts";
 import { chargeOf } from "./charges/call-charge.ts";
+import { adminKey } from "./connection-gate.ts";
 import { identityOfCall } from "./guarded-handlers.ts";
 import { serverInternals } from "./internals.ts";
+
+const claimedAdmin: readonly string[] = ["role:admin"];
 
 /** The parts of a grpc-js server call that describe the caller. */
 interface Call {
@@ -58,7 +61,10 @@ export class GrpcCaller implements Caller {
   get identities(): readonly string[] {
     const ofToken = identitiesOfToken(this.#call);
     const ofCertificate = provedBy(this.identity);
-    return ofToken.length === 0 ? ofCertificate : [...ofCertificate, ...ofToken];
+    if (ofToken.length > 0) return [...ofCertificate, ...ofToken];
+    // A port that admits a caller without an identity would let it pose as a node as well.
+    const isClaimed = ofCertificate.length === 0 && this.#call.metadata?.get(adminKey).length;
+    return isClaimed ? claimedAdmin : ofCertificate;
   }
 
   get traceparent(): string {

@@ -15,7 +15,7 @@ import { ClientBytes } from "./client-bytes.ts";
 import { ClientLife } from "./client-life.ts";
 import { clientOptions, FAR_WINDOW_BYTES, type Keepalive, WINDOW_BYTES } from "./client-options.ts";
 import { whenConnected } from "./connecting.ts";
-import { nodeKey } from "./connection-gate.ts";
+import { adminKey, nodeKey } from "./connection-gate.ts";
 import { asIs } from "./definition.ts";
 import { TIMER_MS_MAX } from "./long-lives.ts";
 import { platformKey } from "./admission/platform-guard.ts";
@@ -40,6 +40,8 @@ export interface ChannelOptions extends Partial<Keepalive> {
   readonly platformId?: (() => string) | undefined;
   /** Whether the caller is a node. A server accepts nodes even when it has no room for clients. */
   readonly isNode?: boolean;
+  /** Whether the caller counts as an admin if it has no identity. */
+  readonly claimsAdmin?: boolean | undefined;
   /** Maximum message size in either direction. */
   readonly messageBytesMax?: number;
   /**
@@ -63,7 +65,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   const windowBytes = options.isFar === true ? FAR_WINDOW_BYTES : WINDOW_BYTES;
   const keepalive = { keepaliveMs, keepaliveTimeoutMs };
   const settings = clientOptions(2 * messageBytesMax, windowBytes);
-  const { connectMs = CONNECT_MS, tls, bearer, platformId, isNode = false } = options;
+  const { connectMs = CONNECT_MS, tls, bearer, platformId, isNode = false, claimsAdmin } = options;
   if (bearer !== undefined && tls === undefined && !isLoopback(via)) {
     const message = `refusing to send a bearer token to ${address} in plain text; use \`tls\``;
     const refused = new RefusedConnector(new MeridianError("UNAUTHENTICATED", message));
@@ -71,7 +73,15 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   }
   const connector = new GrpcConnector(
     () => newClient(via, tls, settings),
-    { address: via, connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId, isNode },
+    {
+      address: via,
+      connectMs,
+      messageBytesMax: 2 * messageBytesMax,
+      bearer,
+      platformId,
+      isNode,
+      claimsAdmin,
+    },
     new ClientLife(keepalive, windowBytes),
   );
   const way = cluster === undefined ? connector : new DetourConnector(connector, cluster);
@@ -93,6 +103,7 @@ interface Connecting {
   readonly bearer?: (() => string) | undefined;
   readonly platformId?: (() => string) | undefined;
   readonly isNode?: boolean;
+  readonly claimsAdmin?: boolean | undefined;
 }
 
 /** A unary call or a stream. */
@@ -110,6 +121,7 @@ export class GrpcConnector implements ChannelConnector {
   readonly #bearer: (() => string) | undefined;
   readonly #platformId: (() => string) | undefined;
   readonly #isNode: boolean;
+  readonly #claimsAdmin: boolean;
   readonly #dnsTrouble: () => string;
   readonly #calls = new Set<Call>();
   readonly #resets = new CallResets();
@@ -120,7 +132,15 @@ export class GrpcConnector implements ChannelConnector {
   /** `messageBytesMax` is the maximum message size accepted on a stream. */
   constructor(
     newClient: () => grpc.Client,
-    { address, connectMs, messageBytesMax, bearer, platformId, isNode = false }: Connecting,
+    {
+      address,
+      connectMs,
+      messageBytesMax,
+      bearer,
+      platformId,
+      isNode = false,
+      claimsAdmin,
+    }: Connecting,
     life: ClientLife,
   ) {
     this.#dnsTrouble = () => {
@@ -130,6 +150,7 @@ export class GrpcConnector implements ChannelConnector {
     this.#bearer = bearer;
     this.#platformId = platformId;
     this.#isNode = isNode;
+    this.#claimsAdmin = claimsAdmin === true;
     this.#life = life;
     this.#newClient = newClient;
     this.#connectMs = connectMs;
@@ -213,6 +234,7 @@ export class GrpcConnector implements ChannelConnector {
     const platform = this.#platformId?.() ?? "";
     if (platform !== "") metadata.set(platformKey, platform);
     if (this.#isNode) metadata.set(nodeKey, "1");
+    if (this.#claimsAdmin) metadata.set(adminKey, "1");
     if (this.#bearer !== undefined) metadata.set("authorization", `Bearer ${this.#bearer()}`);
     return metadata;
   }

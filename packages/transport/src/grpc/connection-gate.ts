@@ -7,6 +7,9 @@ import { socketBelow } from "./internals.ts";
 /** The metadata key with which a node marks its calls to other nodes. */
 export const nodeKey = "meridian-node";
 
+/** Metadata key by which a caller without an identity claims to be an admin. */
+export const adminKey = "meridian-admin";
+
 /** The methods that only members of a group call. */
 export const peerPaths: ReadonlySet<string> = new Set(
   Object.values(PeerService).map(({ path }) => path),

@@ -5,6 +5,7 @@ import {
   parentOf,
   quotasPath,
   quote,
+  tablesPath,
   zonesPath,
 } from "@meridian/zones";
 import type { Change } from "../change.ts";
@@ -16,9 +17,17 @@ import type { StoreRecord } from "../stores/store-record.ts";
 import { storesPath } from "../stores/store-table.ts";
 import { accountsName } from "../values/versioned-roots.ts";
 import { refuseWrite, verbsOfWrites } from "./access-check.ts";
-import { AccessRules } from "./access-rules.ts";
+import { AccessRules, isAdministrator } from "./access-rules.ts";
 import { type AccessTable, systemPath, type Verb } from "./access-table.ts";
-import { isClientOf, isPrivate, issuedIn, isTenant, namingPartOf } from "./tenants.ts";
+import { type EtcdRoots, noEtcdRoots } from "./etcd-roots.ts";
+import {
+  isClientOf,
+  isPrivate,
+  issuedIn,
+  isTenant,
+  namingPartOf,
+  passedDoorOf,
+} from "./tenants.ts";
 import { revocationsPath } from "./revocations.ts";
 
 /** The tables that set a store's limits. No caller may write the other records of the platform. */
@@ -28,10 +37,17 @@ const tables = [zonesPath, quotasPath, accessPath, revocationsPath, storesPath];
  * What the table of stores denies to tenants, in addition to the access rules: the private stores
  * of others, the tables that limit those stores, and the secrets of all stores. An access rule that
  * names a tenant lifts a denial. Logs are replayed through `refuseWrite`, so it must not change.
+ *
+ * Given `EtcdRoots`, it also keeps a root with etcd's authentication from every caller that has not
+ * passed its door, except admins and nodes. That holds for a caller without an identity too.
  */
 export class StoreGuard {
   /** The roots of the private stores. */
   readonly roots: readonly string[];
+  /** The roots that etcd's authentication closes. */
+  readonly closedRoots: readonly string[];
+  /** Whether any root has etcd users, or has had them. */
+  readonly hasAccounts: boolean;
   /** The paths at and below which a tenant may be denied access. */
   readonly paths: readonly string[];
   /** Whether any znode or past change is hidden from any tenant. */
@@ -40,9 +56,16 @@ export class StoreGuard {
   readonly #secrets: ReadonlySet<string>;
   /** For the root of each deleted private store, the time of its deletion. */
   readonly #deleted = new RootMap<number>();
+  readonly #closed: RootMap<boolean>;
+  /** See `EtcdRoots.past`. */
+  readonly #closedUntilMs = new RootMap<number>();
   readonly #naming: AccessRules;
 
-  constructor(table: readonly StoreRecord[], rules: AccessTable | undefined) {
+  constructor(
+    table: readonly StoreRecord[],
+    rules: AccessTable | undefined,
+    { present, past }: EtcdRoots = noEtcdRoots,
+  ) {
     const stores = table.filter(({ state }) => state !== "deleted");
     for (const store of stores) {
       // A creation that is undone must not have opened the data of a removed store.
@@ -51,26 +74,55 @@ export class StoreGuard {
     }
     for (const { root, privateUntilMs = 0 } of table)
       if (privateUntilMs > (this.#deleted.get(root) ?? 0)) this.#deleted.set(root, privateUntilMs);
-    this.#secrets = new Set(stores.flatMap(secretsOf));
+    const accounts = [...present.keys()].map((root) => joinPath(root, accountsName));
+    this.#secrets = new Set([...stores.flatMap(secretsOf), ...accounts]);
+    this.closedRoots = [...present].flatMap(([root, it]) => (it === "root" ? root : []));
+    this.#closed = closedAmong(this.closedRoots, stores);
+    for (const [root, untilMs] of past) this.#closedUntilMs.set(root, untilMs);
+    this.hasAccounts = present.size + past.size > 0;
     this.#naming = new AccessRules(rules && namingPartOf(rules));
     this.roots = [...this.#private.entries()].map(([root]) => root);
     this.paths = [...this.roots, ...tables];
-    this.hides = this.#private.size + this.#secrets.size + this.#deleted.size > 0;
+    this.hides = this.#private.size + this.#secrets.size + this.#deleted.size + past.size > 0;
   }
 
-  /** Whether a private store has been deleted, so that `hidesPast` may be true. */
+  /** Whether a private or closed store has been deleted, so that `hidesPast` may be true. */
   get hasDeleted(): boolean {
-    return this.#deleted.size > 0;
+    return this.#deleted.size + this.#closedUntilMs.size > 0;
   }
 
   /** Whether a change at a path may be hidden from a tenant. */
   covers(path: string): boolean {
+    if (this.hasAccounts && (this.#closedAround(path) ?? this.#closedUntilMs.find(path)))
+      return true;
     return this.#secrets.has(path) || Boolean(this.#private.find(path) ?? this.#deleted.find(path));
   }
 
   /** Returns a refusal if a caller may not use a verb on a path. */
   refuse(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
-    if (this.roots.length === 0) return undefined;
+    const refusal = this.roots.length > 0 ? this.#refusePrivate(identities, verb, path) : undefined;
+    if (refusal !== undefined || this.closedRoots.length === 0) return refusal;
+    const root = this.#closedAround(path);
+    if (root === undefined || this.#passes(identities, verb, path, root)) return undefined;
+    const message =
+      `etcd's authentication closes ${quote(root)}: ` +
+      "log in at its etcd door, or use an admin's certificate";
+    return { code: "PERMISSION_DENIED", message };
+  }
+
+  #closedAround(path: string): string | undefined {
+    const root = this.#closed.find(path);
+    return root !== undefined && this.#closed.get(root) === true ? root : undefined;
+  }
+
+  /** A rule counts only in a private store. Without one, a tenant could write its own rule. */
+  #passes(identities: readonly string[], verb: Verb, path: string, root: string): boolean {
+    const issued = issuedIn(identities);
+    if (isAdministrator(issued) || identities.includes(passedDoorOf(root))) return true;
+    return this.#private.get(root) !== undefined && this.#naming.permits(issued, verb, path);
+  }
+
+  #refusePrivate(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
     const store = this.#private.get(this.#private.find(path) ?? "");
     const isWrite = verb === "write" || verb === "create" || verb === "delete";
     const needed = isWrite && tables.some((it) => isWithin(path, it)) ? "admin" : verb;
@@ -84,9 +136,10 @@ export class StoreGuard {
     );
   }
 
-  /** Returns a refusal if a caller may not read all private stores at and below a path. */
+  /** Returns a refusal if a caller may not read all guarded roots at and below a path. */
   refuseBelow(identities: readonly string[], path: string): Failure | undefined {
-    const root = this.roots.find((it) => isWithin(it, path) && this.refuse(identities, "read", it));
+    const isDenied = (it: string) => isWithin(it, path) && this.refuse(identities, "read", it);
+    const root = this.roots.find(isDenied) ?? this.closedRoots.find(isDenied);
     return this.refuse(identities, "read", root ?? path);
   }
 
@@ -100,6 +153,8 @@ export class StoreGuard {
     const { identities = [], session = node?.owner ?? 0, owner } = issuer;
     const refusal = this.refuse(identities, verbsOfWrites[operation.kind], operation.path);
     if (refusal === undefined) return undefined;
+    const closed = this.#closedAround(operation.path);
+    if (closed !== undefined && this.#private.get(closed) === undefined) return refusal;
     const named = { session, owner, identities: issuedIn(identities) };
     return refuseWrite(this.#naming, named, operation, node) && refusal;
   }
@@ -117,11 +172,14 @@ export class StoreGuard {
     return denied(`${quote(path)} holds secrets of a store, which only admins may read`);
   }
 
-  /** Whether changes of a past time concern a private store that has since been deleted. */
+  /** Whether changes of a past time concern a private or closed store that is gone since. */
   hidesPast(identities: readonly string[], changes: readonly Change[], timeMs: number): boolean {
-    if (this.#deleted.size === 0) return false;
+    if (!this.hasDeleted) return false;
+    const isLater = (untilMs: number): boolean => timeMs <= untilMs;
     return changes.some(({ path }) => {
-      const root = this.#deleted.find(path, (untilMs) => timeMs <= untilMs);
+      const closed = this.#closedUntilMs.find(path, isLater);
+      if (closed !== undefined && !this.#passes(identities, "read", path, closed)) return true;
+      const root = this.#deleted.find(path, isLater);
       return root !== undefined && !this.#exempts(identities, "read", parentOf(root));
     });
   }
@@ -135,6 +193,15 @@ export class StoreGuard {
   #exempts(identities: readonly string[], verb: Verb, path: string): boolean {
     return !isTenant(identities) || this.#naming.permits(issuedIn(identities), verb, path);
   }
+}
+
+/** Whether each root is closed. A store or a table inside a closed root is not. */
+function closedAmong(closed: readonly string[], stores: readonly StoreRecord[]): RootMap<boolean> {
+  const roots = new RootMap<boolean>();
+  if (closed.length === 0) return roots;
+  for (const root of [tablesPath, ...stores.map((it) => it.root)]) roots.set(root, false);
+  for (const root of closed) roots.set(root, true);
+  return roots;
 }
 
 /** The paths of the znodes with a store's password hashes and the key that signs its tokens. */

@@ -6,7 +6,12 @@ import type { AccessTable } from "./access-table.ts";
 export const noRole = "role:none";
 
 /** The identities that the protocols of etcd and ZooKeeper give a client. */
-const ofDoor = /^(?:(?:ip|x509|digest|sasl|etcd):|super:zookeeper$)/;
+const ofDoor = /^(?:(?:ip|x509|digest|sasl|etcd|door):|super:zookeeper$)/;
+
+/** The identity of a client whose etcd door has checked it against the users of a root. */
+export function passedDoorOf(root: string): string {
+  return `door:${root}`;
+}
 
 /** The identities that the platform has issued to a caller. */
 export function issuedIn(identities: readonly string[]): readonly string[] {
@@ -25,6 +30,14 @@ export function isTenant(identities: readonly string[]): boolean {
 /** Whether a store admits only some of the platform's callers. */
 export function isPrivate({ allow = [], ownTls }: Pick<StoreRecord, "allow" | "ownTls">): boolean {
   return allow.length > 0 || ownTls === true;
+}
+
+/** The settings that say who may connect to a store. */
+export type Admission = Pick<StoreRecord, "allow" | "ownTls" | "noClientCerts" | "plainText">;
+
+/** Whether a store's doors admit every client that the platform, or the network, lets through. */
+export function admitsAll(store: Admission): boolean {
+  return !isPrivate(store) || store.noClientCerts === true;
 }
 
 /** Whether a caller is one of a private store's own clients. */

@@ -11,6 +11,7 @@ import { formerStoresPath } from "../stores/former-stores.ts";
 import { storesPath } from "../stores/store-table.ts";
 import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
+import { accountsEnd } from "../values/versioned-roots.ts";
 
 /** A value to write, with the session that owns it, or 0 for none. */
 interface PutValue {
@@ -32,6 +33,8 @@ export class Draft {
   ended: Map<number, Pick<Session, "secret">> | undefined;
   /** Whether the command wrote the table of stores. */
   storesChanged = false;
+  /** Whether the users of an etcd door have changed. */
+  accountsChanged = false;
   readonly #nodes: NodeStore;
   readonly #undo: (() => void)[] | undefined;
   #changes: Change[] = noChanges;
@@ -311,6 +314,7 @@ export class Draft {
     else if (change.path === regionsPath) this.#regionsChanged = true;
     else if (change.path === storesPath || change.path === formerStoresPath)
       this.storesChanged = true;
+    else if (change.path.endsWith(accountsEnd)) this.accountsChanged = true;
   }
 
   #touch(node: Znode): void {

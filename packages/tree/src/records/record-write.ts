@@ -1,13 +1,16 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, parseZones, quote, tablesPath, zonesPath } from "@meridian/zones";
 import { refuseByRules, verbsOfWrites } from "../access/access-check.ts";
+import { isAdministrator } from "../access/access-rules.ts";
 import { refuseRevoker } from "../access/revocations.ts";
+import { issuedIn } from "../access/tenants.ts";
 import type { AccessOperation, NodeOperation, Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import { keyAt } from "../keys/key-path.ts";
 import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "../values/operation.ts";
+import { accountsEnd } from "../values/versioned-roots.ts";
 import {
   type Fault,
   markersOf,
@@ -77,9 +80,18 @@ function refuseStep(
   writer: Writer,
 ): Failure | undefined {
   if (step.kind === "clear-keys") return refuseRange(state, step);
+  if ((step.kind === "create" || step.kind === "set") && step.path.endsWith(accountsEnd))
+    return refuseAccounts(step.path, writer);
   if (!("path" in step) || !step.path.startsWith(tablesPath)) return undefined;
   if (step.kind === "check" || step.kind === "expect" || step.kind === "compare") return undefined;
   return refuseChange(state, step, way, writer);
+}
+
+/** Accounts close their root, so a caller that wrote them could shut others out of any subtree. */
+function refuseAccounts(path: string, writer: Writer): Failure | undefined {
+  if (isOfServer(writer) || isAdministrator(issuedIn(writer.identities ?? []))) return undefined;
+  const message = `${quote(path)} is for the users of an etcd door: use \`etcdctl user\``;
+  return { code: "PERMISSION_DENIED", message };
 }
 
 function refuseChange(

@@ -55,6 +55,7 @@ export function mirrorNodes(state: State, nodes: readonly Change[]): void {
   if (draft.zonesChanged) switchZones(state, draft);
   if (draft.accessChanged) state.readAccess();
   if (draft.accessChanged || draft.storesChanged) state.stores.review();
+  if (draft.accountsChanged) state.stores.reviewAccounts(0);
   state.nodes.settle();
 }
 

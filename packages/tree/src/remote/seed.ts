@@ -1,8 +1,16 @@
-import { type EdgeConsumer, isWithin, mayCopy, mayHold, zonesPath } from "@meridian/zones";
+import {
+  type EdgeConsumer,
+  isWithin,
+  mayCopy,
+  mayHold,
+  type Ownership,
+  zonesPath,
+} from "@meridian/zones";
 import type { Change } from "../change.ts";
 import type { ZnodeView } from "../nodes/node-view.ts";
 import type { State } from "../state.ts";
 import { selectedBy, type ZoneSelection } from "../groups/holding.ts";
+import { isAccountsPath } from "../values/versioned-roots.ts";
 
 /** The part of the tree that a consumer starts from. */
 export interface SeedFilter {
@@ -130,16 +138,29 @@ function permittedBy(state: State, { region, edge }: SeedFilter): Passes {
     if (within === undefined && copying === undefined) return true;
     const ownership = zones.ownership(path);
     if (within !== undefined && !mayHold(ownership, within)) return false;
-    return copying === undefined || mayCopy(ownership, path, copying);
+    return copying === undefined || mayCopyToEdge(ownership, path, copying);
   };
 }
 
+/** Like `mayCopy`. An edge with a few keys of a root needs the accounts that may close it. */
+export function mayCopyToEdge(ownership: Ownership, path: string, edge: EdgeConsumer): boolean {
+  return mayCopy(ownership, path, isAccountsPath(path) ? {} : edge);
+}
+
+/** Whether a path is among those that a consumer has asked for; see `mayCopyToEdge`. */
+export function isAsked(
+  { prefixes, edge }: Pick<SeedFilter, "prefixes" | "edge">,
+  path: string,
+): boolean {
+  if (prefixes.length === 0 || prefixes.some((prefix) => isWithin(path, prefix))) return true;
+  return edge !== undefined && isAccountsPath(path);
+}
+
 function passing(isOwn: Passes, mayLeave: Passes, filter: SeedFilter): Passes {
-  const { ownOnly, prefixes, selection } = filter;
+  const { ownOnly, selection } = filter;
   const isSelected = selection && selectedBy(selection);
   return (path) => {
     if (isSelected?.(path) === false || !mayLeave(path)) return false;
-    if (prefixes.length > 0 && !prefixes.some((prefix) => isWithin(path, prefix))) return false;
-    return !ownOnly || isOwn(path);
+    return isAsked(filter, path) && (!ownOnly || isOwn(path));
   };
 }

@@ -74,6 +74,7 @@ export function finishRestore(state: State, incarnation: number = state.incarnat
   if (readZones(state)) fixRoots(state);
   state.readAccess();
   state.stores.review();
+  state.stores.reviewAccounts(0);
   findStrays(state);
   state.absences.read();
   // The process may have crashed after taking the snapshot for a new restriction, but before

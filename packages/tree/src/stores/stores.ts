@@ -1,5 +1,6 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, joinPath, parentOf } from "@meridian/zones";
+import { type EtcdRoots, etcdRootsIn, noEtcdRoots } from "../access/etcd-roots.ts";
 import { StoreGuard } from "../access/store-guard.ts";
 import {
   heapBytesPerIncoming,
@@ -42,11 +43,16 @@ export class Stores {
   served: ReadonlyMap<string, StoreRecord> = new Map();
   /** The next content of this cluster's stores, by root. */
   readonly incoming: Map<string, Incoming> = new Map();
-  /** Undefined if there are no stores. It is replaced when they or the access rules change. */
+  /** The authentication at the roots of etcd doors, whether or not they are stores. */
+  authentication: EtcdRoots = noEtcdRoots;
+  /** Whether every transaction needs `reviewAccounts`, since a root waits to be opened. */
+  isReopening = false;
+  /** Undefined without stores and etcd users. It is replaced when they or the rules change. */
   guard: StoreGuard | undefined;
   /**
    * The guard of private stores, if it judges writes as they are applied. Earlier releases have no
-   * guard, so this waits for a table that they cannot have written, and lacks the former stores.
+   * guard, so this waits for a table that they cannot have written. It lacks the former stores,
+   * and etcd's authentication.
    */
   writeGuard: StoreGuard | undefined;
   /** What the guards were made from. */
@@ -128,19 +134,30 @@ export class Stores {
     }
   }
 
+  /** Puts a change of etcd's users into effect. `timeMs` is that of its transaction. */
+  reviewAccounts(timeMs: number): void {
+    this.authentication = etcdRootsIn(this.#state.nodes, this.authentication, timeMs);
+    this.isReopening = this.authentication.waiting.size > 0;
+    this.#renewGuard();
+  }
+
   #renewGuard(): void {
-    const { table, records } = this;
+    const { table, records, authentication } = this;
     const { rules } = this.#state;
     const node = this.#state.nodes.get(formerStoresPath);
-    const sources = [table, rules, node === undefined ? "[]" : utf8Text(node.data)] as const;
+    const formerText = node === undefined ? "[]" : utf8Text(node.data);
+    const sources = [table, rules, formerText, authentication];
     if (sources.every((it, at) => it === this.#guarded[at])) return;
     this.#guarded = sources;
-    const former = parseFormerStores(sources[2]);
+    const former = parseFormerStores(formerText);
     // An unreadable list comes from a newer release, so the old one stays in effect.
     if (typeof former !== "string") this.#former = former;
     const kept = stillGuarded(this.#former, table);
     const ofTable = new StoreGuard(table, rules?.table);
-    const guard = kept.length > 0 ? new StoreGuard([...kept, ...table], rules?.table) : ofTable;
+    const isAll = kept.length + authentication.present.size + authentication.past.size === 0;
+    const guard = isAll
+      ? ofTable
+      : new StoreGuard([...kept, ...table], rules?.table, authentication);
     this.guard = records.length > 0 || guard.hides ? guard : undefined;
     this.writeGuard = this.hasStates && ofTable.roots.length > 0 ? ofTable : undefined;
   }

@@ -26,6 +26,14 @@ export const compactionRecords: readonly string[] = [
 /** Name of the node below a root that has the store's users and roles. No key maps to it. */
 export const accountsName = "%!accounts";
 
+/** The end of the path of every such node. */
+export const accountsEnd: string = `/${accountsName}`;
+
+/** Whether a path is that of a root's users and roles. */
+export function isAccountsPath(path: string): boolean {
+  return path.endsWith(accountsEnd);
+}
+
 /** Name of the node below a root whose children record the store's leases; see `recordGrant`. */
 export const grantsName = "%!granted";
 
@@ -51,6 +59,8 @@ export class VersionedRoots {
   heeds: (root: string) => boolean = () => true;
   /** Number of roots. */
   count = 0;
+  /** The roots that have had accounts. `etcdRootsIn` removes those that have none any more. */
+  readonly withAccounts: Set<string> = new Set();
   /** Maps each root to whether a reader on this server has requested it. */
   readonly #roots = new RootMap<boolean>();
   readonly #isKept = (isAsked: boolean, root: string): boolean => isAsked || this.heeds(root);
@@ -68,8 +78,9 @@ export class VersionedRoots {
     this.#set(root, true);
   }
 
-  /** Checks whether a new node is a store mark. Call this for each node added to the tree. */
+  /** Checks whether a new node is a store mark, or accounts. Call this for each node added. */
   notice(path: string): void {
+    if (path.endsWith(accountsEnd)) this.withAccounts.add(parentOf(path));
     if (!path.endsWith(markEnd) || this.#roots.size >= markedMax) return;
     const root = parentOf(path);
     if (this.#roots.get(root) === undefined) this.#set(root, false);

@@ -5906,7 +5906,10 @@ export interface IStore {
   readonly home: string;
   /** Limit on the size of its paths and data, or 0 for none. */
   readonly quotaBytes: number;
-  /** Common names or identities of the certificates that may connect. If empty, all may. */
+  /**
+   * Common names or identities of the certificates that may connect. If empty, all may; see
+   * `allow_all`.
+   */
   readonly allow: readonly string[];
   /** Whether its doors have a certificate and a client CA of their own. */
   readonly ownTls: boolean;
@@ -5964,6 +5967,11 @@ export interface IStore {
    * to the store crosses regions. Ignored in requests.
    */
   readonly homesWithoutDoor: readonly string[];
+  /**
+   * Whether it admits every certificate. On a platform with TLS, a new store needs this, `allow`,
+   * `own_tls`, `no_client_certs` or `plain_text`.
+   */
+  readonly allowAll: boolean;
   /** Its figures and alarms. Absent for a store without doors. Ignored in requests. */
   readonly health: IStoreHealth | undefined;
 }
@@ -6069,6 +6077,9 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
     for (const item of m.homesWithoutDoor) {
       w.string(234, item);
     }
+  if (m.allowAll !== undefined && m.allowAll !== false) {
+    w.bool(240, m.allowAll);
+  }
   if (m.health !== undefined) {
     const start = w.begin(322);
     writeStoreHealth(m.health, w);
@@ -6106,6 +6117,7 @@ export function readStore(r: Reader): IStore {
   let plainTextValue = false;
   let deletionProtectionValue = false;
   const homesWithoutDoorValue: string[] = [];
+  let allowAllValue = false;
   let healthValue: IStoreHealth | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -6197,6 +6209,9 @@ export function readStore(r: Reader): IStore {
       case 234:
         homesWithoutDoorValue.push(readString(r));
         break;
+      case 240:
+        allowAllValue = r.uint32() !== 0;
+        break;
       case 322:
         healthValue = readNested(r, readStoreHealth);
         break;
@@ -6234,6 +6249,7 @@ export function readStore(r: Reader): IStore {
     plainText: plainTextValue,
     deletionProtection: deletionProtectionValue,
     homesWithoutDoor: homesWithoutDoorValue,
+    allowAll: allowAllValue,
     health: healthValue,
   };
 }
@@ -6490,6 +6506,8 @@ export interface IStoreHealth {
   readonly certificateEndMs: number;
   /** Whether it is set to use no TLS, even on nodes that have it. */
   readonly plainText: boolean;
+  /** Whether its doors have TLS, but admit every client. */
+  readonly isOpen: boolean;
 }
 /** Codec of StoreHealth. */
 export const StoreHealth: Codec<IStoreHealth> = codec(
@@ -6543,6 +6561,9 @@ export function writeStoreHealth(m: Encodable<IStoreHealth>, w: Writer): void {
   if (m.plainText !== undefined && m.plainText !== false) {
     w.bool(88, m.plainText);
   }
+  if (m.isOpen !== undefined && m.isOpen !== false) {
+    w.bool(96, m.isOpen);
+  }
 }
 
 export function readStoreHealth(r: Reader): IStoreHealth {
@@ -6557,6 +6578,7 @@ export function readStoreHealth(r: Reader): IStoreHealth {
   const doorsValue: IStoreDoor[] = [];
   let certificateEndMsValue = 0;
   let plainTextValue = false;
+  let isOpenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6593,6 +6615,9 @@ export function readStoreHealth(r: Reader): IStoreHealth {
       case 88:
         plainTextValue = r.uint32() !== 0;
         break;
+      case 96:
+        isOpenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6609,6 +6634,7 @@ export function readStoreHealth(r: Reader): IStoreHealth {
     doors: doorsValue,
     certificateEndMs: certificateEndMsValue,
     plainText: plainTextValue,
+    isOpen: isOpenValue,
   };
 }
 
@@ -7011,6 +7037,8 @@ export interface IStoreReports {
   readonly tableVersion: number;
   /** The stores that should have doors. */
   readonly stores: readonly IStoreReport[];
+  /** The roots of etcd doors whose authentication does not close the other ports. Tenants get none. */
+  readonly unclosedRoots: readonly string[];
 }
 /** Codec of StoreReports. */
 export const StoreReports: Codec<IStoreReports> = codec(
@@ -7029,11 +7057,16 @@ export function writeStoreReports(m: Encodable<IStoreReports>, w: Writer): void 
       writeStoreReport(item, w);
       w.end(start);
     }
+  if (m.unclosedRoots !== undefined)
+    for (const item of m.unclosedRoots) {
+      w.string(26, item);
+    }
 }
 
 export function readStoreReports(r: Reader): IStoreReports {
   let tableVersionValue = 0;
   const storesValue: IStoreReport[] = [];
+  const unclosedRootsValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7043,11 +7076,18 @@ export function readStoreReports(r: Reader): IStoreReports {
       case 18:
         storesValue.push(readNested(r, readStoreReport));
         break;
+      case 26:
+        unclosedRootsValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { tableVersion: tableVersionValue, stores: storesValue };
+  return {
+    tableVersion: tableVersionValue,
+    stores: storesValue,
+    unclosedRoots: unclosedRootsValue,
+  };
 }
 
 /** What one node knows of one store. */
@@ -7080,6 +7120,8 @@ export interface IStoreReport {
   readonly timeMs: number;
   /** Whether it is set to use no TLS, even on nodes that have it. */
   readonly plainText: boolean;
+  /** Whether its doors have TLS, but admit every client. */
+  readonly isOpen: boolean;
 }
 /** Codec of StoreReport. */
 export const StoreReport: Codec<IStoreReport> = codec(
@@ -7143,6 +7185,9 @@ export function writeStoreReport(m: Encodable<IStoreReport>, w: Writer): void {
   if (m.plainText !== undefined && m.plainText !== false) {
     w.bool(112, m.plainText);
   }
+  if (m.isOpen !== undefined && m.isOpen !== false) {
+    w.bool(120, m.isOpen);
+  }
 }
 
 export function readStoreReport(r: Reader): IStoreReport {
@@ -7160,6 +7205,7 @@ export function readStoreReport(r: Reader): IStoreReport {
   let ownTlsValue = false;
   let timeMsValue = 0;
   let plainTextValue = false;
+  let isOpenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7205,6 +7251,9 @@ export function readStoreReport(r: Reader): IStoreReport {
       case 112:
         plainTextValue = r.uint32() !== 0;
         break;
+      case 120:
+        isOpenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7224,6 +7273,7 @@ export function readStoreReport(r: Reader): IStoreReport {
     ownTls: ownTlsValue,
     timeMs: timeMsValue,
     plainText: plainTextValue,
+    isOpen: isOpenValue,
   };
 }
 
@@ -7435,6 +7485,11 @@ export interface IRestoreStoreRequest {
    * empty if the restore creates the store.
    */
   readonly storeId: string;
+  /**
+   * Lets an open store take private content, and lets content turn etcd's authentication off. Set
+   * it in every step.
+   */
+  readonly acceptOpen: boolean;
 }
 /** Codec of RestoreStoreRequest. */
 export const RestoreStoreRequest: Codec<IRestoreStoreRequest> = codec(
@@ -7483,6 +7538,9 @@ export function writeRestoreStoreRequest(m: Encodable<IRestoreStoreRequest>, w: 
   if (m.storeId !== undefined && m.storeId !== "") {
     w.string(66, m.storeId);
   }
+  if (m.acceptOpen !== undefined && m.acceptOpen !== false) {
+    w.bool(80, m.acceptOpen);
+  }
 }
 
 export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
@@ -7491,6 +7549,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
   let nameValue = "";
   let idValue = "";
   let storeIdValue = "";
+  let acceptOpenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7527,6 +7586,9 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
       case 66:
         storeIdValue = readString(r);
         break;
+      case 80:
+        acceptOpenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7541,6 +7603,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
     check: stepIs === 7 ? (step as IRestoreCheck) : undefined,
     retire: stepIs === 9 ? (step as IStore) : undefined,
     storeId: storeIdValue,
+    acceptOpen: acceptOpenValue,
   };
 }
 
@@ -7551,12 +7614,14 @@ export interface IRestoreBegin {
   /** The highest revision or zxid that the source's clients may have seen. Later ones exceed it. */
   readonly revision: number;
   /**
-   * Set to create the store. It is deleted again unless the restore is committed. The servers do
-   * not know the source, so a clone of a private store needs its `allow` and `own_tls` here.
+   * Set to create the store. It is deleted again unless the restore is committed. If `source` is
+   * private, so is the store, unless this has `allow`, `own_tls` or `allow_all`.
    */
   readonly create: IStore | undefined;
   /** How many margins to add to ZooKeeper's sequence counters, which the source may have advanced. */
   readonly sequenceGaps: number;
+  /** The store that the content comes from, if any. Private content is refused by an open store. */
+  readonly source: IStoreSource | undefined;
 }
 /** Codec of RestoreBegin. */
 export const RestoreBegin: Codec<IRestoreBegin> = codec(
@@ -7580,6 +7645,11 @@ export function writeRestoreBegin(m: Encodable<IRestoreBegin>, w: Writer): void 
   if (m.sequenceGaps !== undefined && m.sequenceGaps !== 0) {
     w.uint32(32, m.sequenceGaps);
   }
+  if (m.source !== undefined) {
+    const start = w.begin(42);
+    writeStoreSource(m.source, w);
+    w.end(start);
+  }
 }
 
 export function readRestoreBegin(r: Reader): IRestoreBegin {
@@ -7587,6 +7657,7 @@ export function readRestoreBegin(r: Reader): IRestoreBegin {
   let revisionValue = 0;
   let createValue: IStore | undefined;
   let sequenceGapsValue = 0;
+  let sourceValue: IStoreSource | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7602,6 +7673,9 @@ export function readRestoreBegin(r: Reader): IRestoreBegin {
       case 32:
         sequenceGapsValue = r.uint32();
         break;
+      case 42:
+        sourceValue = readNested(r, readStoreSource);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7611,6 +7685,103 @@ export function readRestoreBegin(r: Reader): IRestoreBegin {
     revision: revisionValue,
     create: createValue,
     sequenceGaps: sequenceGapsValue,
+    source: sourceValue,
+  };
+}
+
+/** The store that some content comes from, as it was at that moment. */
+export interface IStoreSource {
+  /** Its `id`. */
+  readonly id: string;
+  /** Its name. */
+  readonly name: string;
+  /** Its root. */
+  readonly root: string;
+  /** The certificates that it allowed. */
+  readonly allow: readonly string[];
+  /** Whether it had a certificate and a client CA of its own. */
+  readonly ownTls: boolean;
+  /** Whether it admitted clients without a certificate. */
+  readonly noClientCerts: boolean;
+  /** The moment, in Unix milliseconds, or 0 if it is the present or not known. */
+  readonly atMs: number;
+}
+/** Codec of StoreSource. */
+export const StoreSource: Codec<IStoreSource> = codec(
+  "StoreSource",
+  writeStoreSource,
+  readStoreSource,
+);
+
+export function writeStoreSource(m: Encodable<IStoreSource>, w: Writer): void {
+  if (m.id !== undefined && m.id !== "") {
+    w.string(10, m.id);
+  }
+  if (m.name !== undefined && m.name !== "") {
+    w.string(18, m.name);
+  }
+  if (m.root !== undefined && m.root !== "") {
+    w.string(26, m.root);
+  }
+  if (m.allow !== undefined)
+    for (const item of m.allow) {
+      w.string(34, item);
+    }
+  if (m.ownTls !== undefined && m.ownTls !== false) {
+    w.bool(40, m.ownTls);
+  }
+  if (m.noClientCerts !== undefined && m.noClientCerts !== false) {
+    w.bool(48, m.noClientCerts);
+  }
+  if (m.atMs !== undefined && m.atMs !== 0) {
+    w.uint64(56, m.atMs);
+  }
+}
+
+export function readStoreSource(r: Reader): IStoreSource {
+  let idValue = "";
+  let nameValue = "";
+  let rootValue = "";
+  const allowValue: string[] = [];
+  let ownTlsValue = false;
+  let noClientCertsValue = false;
+  let atMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        idValue = readString(r);
+        break;
+      case 18:
+        nameValue = readString(r);
+        break;
+      case 26:
+        rootValue = readString(r);
+        break;
+      case 34:
+        allowValue.push(readString(r));
+        break;
+      case 40:
+        ownTlsValue = r.uint32() !== 0;
+        break;
+      case 48:
+        noClientCertsValue = r.uint32() !== 0;
+        break;
+      case 56:
+        atMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    id: idValue,
+    name: nameValue,
+    root: rootValue,
+    allow: allowValue,
+    ownTls: ownTlsValue,
+    noClientCerts: noClientCertsValue,
+    atMs: atMsValue,
   };
 }
 
@@ -8035,6 +8206,8 @@ export interface IRestoreStoreResponse {
   readonly nodesLeft: number;
   /** After a check, what the next one needs. */
   readonly progress: ICheckProgress | undefined;
+  /** After a `begin` or its check, whether the server has heeded its `source`. */
+  readonly knowsSource: boolean;
 }
 /** Codec of RestoreStoreResponse. */
 export const RestoreStoreResponse: Codec<IRestoreStoreResponse> = codec(
@@ -8057,12 +8230,16 @@ export function writeRestoreStoreResponse(m: Encodable<IRestoreStoreResponse>, w
     writeCheckProgress(m.progress, w);
     w.end(start);
   }
+  if (m.knowsSource !== undefined && m.knowsSource !== false) {
+    w.bool(32, m.knowsSource);
+  }
 }
 
 export function readRestoreStoreResponse(r: Reader): IRestoreStoreResponse {
   let storeValue: IStore | undefined;
   let nodesLeftValue = 0;
   let progressValue: ICheckProgress | undefined;
+  let knowsSourceValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -8075,11 +8252,19 @@ export function readRestoreStoreResponse(r: Reader): IRestoreStoreResponse {
       case 26:
         progressValue = readNested(r, readCheckProgress);
         break;
+      case 32:
+        knowsSourceValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { store: storeValue, nodesLeft: nodesLeftValue, progress: progressValue };
+  return {
+    store: storeValue,
+    nodesLeft: nodesLeftValue,
+    progress: progressValue,
+    knowsSource: knowsSourceValue,
+  };
 }
 
 /** Work on a store, between nodes. */
@@ -8250,6 +8435,8 @@ export interface IStoreStep {
   readonly tableVersion: number;
   /** The content of a fill. */
   readonly part: IStorePart | undefined;
+  /** Whether the content may turn etcd's authentication off. */
+  readonly acceptOpen: boolean;
 }
 /** Codec of StoreStep. */
 export const StoreStep: Codec<IStoreStep> = codec("StoreStep", writeStoreStep, readStoreStep);
@@ -8272,6 +8459,9 @@ export function writeStoreStep(m: Encodable<IStoreStep>, w: Writer): void {
     writeStorePart(m.part, w);
     w.end(start);
   }
+  if (m.acceptOpen !== undefined && m.acceptOpen !== false) {
+    w.bool(48, m.acceptOpen);
+  }
 }
 
 export function readStoreStep(r: Reader): IStoreStep {
@@ -8280,6 +8470,7 @@ export function readStoreStep(r: Reader): IStoreStep {
   let idValue = "";
   let tableVersionValue = 0;
   let partValue: IStorePart | undefined;
+  let acceptOpenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -8298,6 +8489,9 @@ export function readStoreStep(r: Reader): IStoreStep {
       case 42:
         partValue = readNested(r, readStorePart);
         break;
+      case 48:
+        acceptOpenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -8308,6 +8502,7 @@ export function readStoreStep(r: Reader): IStoreStep {
     id: idValue,
     tableVersion: tableVersionValue,
     part: partValue,
+    acceptOpen: acceptOpenValue,
   };
 }
 

@@ -208,6 +208,8 @@ export {
   type IRestoreStoreRequest,
   RestoreBegin,
   type IRestoreBegin,
+  StoreSource,
+  type IStoreSource,
   RestoreCommit,
   type IRestoreCommit,
   RestoreCancel,

@@ -834,6 +834,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   id: 29,
                   protoName: "homes_without_door",
                 },
+                allowAll: { type: "bool", id: 30, protoName: "allow_all" },
                 health: { type: "StoreHealth", id: 40 },
               },
             },
@@ -875,6 +876,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 doors: { rule: "repeated", type: "StoreDoor", id: 9 },
                 certificateEndMs: { type: "uint64", id: 10, protoName: "certificate_end_ms" },
                 plainText: { type: "bool", id: 11, protoName: "plain_text" },
+                isOpen: { type: "bool", id: 12, protoName: "is_open" },
               },
             },
             StoreAlarm: {
@@ -928,6 +930,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 tableVersion: { type: "uint32", id: 1, protoName: "table_version" },
                 stores: { rule: "repeated", type: "StoreReport", id: 2 },
+                unclosedRoots: {
+                  rule: "repeated",
+                  type: "string",
+                  id: 3,
+                  protoName: "unclosed_roots",
+                },
               },
             },
             StoreReport: {
@@ -946,6 +954,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ownTls: { type: "bool", id: 12, protoName: "own_tls" },
                 timeMs: { type: "uint64", id: 13, protoName: "time_ms" },
                 plainText: { type: "bool", id: 14, protoName: "plain_text" },
+                isOpen: { type: "bool", id: 15, protoName: "is_open" },
               },
             },
             StoreLimit: {
@@ -981,6 +990,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 check: { type: "RestoreCheck", id: 7 },
                 retire: { type: "Store", id: 9 },
                 storeId: { type: "string", id: 8, protoName: "store_id" },
+                acceptOpen: { type: "bool", id: 10, protoName: "accept_open" },
               },
             },
             RestoreBegin: {
@@ -989,6 +999,18 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 revision: { type: "uint64", id: 2 },
                 create: { type: "Store", id: 3 },
                 sequenceGaps: { type: "uint32", id: 4, protoName: "sequence_gaps" },
+                source: { type: "StoreSource", id: 5 },
+              },
+            },
+            StoreSource: {
+              fields: {
+                id: { type: "string", id: 1 },
+                name: { type: "string", id: 2 },
+                root: { type: "string", id: 3 },
+                allow: { rule: "repeated", type: "string", id: 4 },
+                ownTls: { type: "bool", id: 5, protoName: "own_tls" },
+                noClientCerts: { type: "bool", id: 6, protoName: "no_client_certs" },
+                atMs: { type: "uint64", id: 7, protoName: "at_ms" },
               },
             },
             RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },
@@ -1042,6 +1064,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 store: { type: "Store", id: 1 },
                 nodesLeft: { type: "uint64", id: 2, protoName: "nodes_left" },
                 progress: { type: "CheckProgress", id: 3 },
+                knowsSource: { type: "bool", id: 4, protoName: "knows_source" },
               },
             },
             StoreWorkRequest: {
@@ -1070,6 +1093,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 id: { type: "string", id: 3 },
                 tableVersion: { type: "uint32", id: 4, protoName: "table_version" },
                 part: { type: "StorePart", id: 5 },
+                acceptOpen: { type: "bool", id: 6, protoName: "accept_open" },
               },
             },
             StoreWorkResponse: {

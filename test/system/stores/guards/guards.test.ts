@@ -1,5 +1,7 @@
 /** A plain store, a private clone and the questions at a terminal, on a platform with TLS. */
+import { execFile } from "node:child_process";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { filesIn, tlsIn } from "../../certificates/certificate-files.ts";
@@ -67,7 +69,7 @@ test("a plain store serves clients without TLS, under the identity of the store"
   const all = { key: base64("/"), range_end: base64("0") };
   expect(await callEtcd(etcd, "kv/deleterange", all)).toMatchObject({ deleted: "1" });
 
-  const zookeeper = await doorOf("store create search --protocol zookeeper");
+  const zookeeper = await doorOf("store create search --protocol zookeeper --allow-all");
   await expect(openSession(zookeeper)).rejects.toThrow("has closed the connection");
   expect(await must("status")).toContain("plain text, without TLS: plain\n");
   expect(await must("store set search --plain-text")).toMatch(/TLS +off: plain text/);
@@ -97,15 +99,37 @@ test("the clone of a private store is private, unless its flags say otherwise", 
   expect(await json(`${clone("other")} --allow job`)).toMatchObject({ allow: ["job"] });
   expect((await command(`${clone("open")} --plain-text`)).stderr).toContain("--allow-all");
   expect(await json(`${clone("open")} --allow-all`)).toMatchObject({ allow: [] });
-  const { stderr } = await command("store restore open --from-store payments --dry-run");
-  expect(stderr).toContain("the source is private, but store open is not");
+  const restore = "store restore open --from-store payments --yes";
+  const refusal = "the source is private, but store open admits every client";
+  expect(await command(restore)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(refusal),
+  });
+  await must(`${restore} --accept-open`);
+  expect((await command("status")).stderr).toMatch(/stores open, search are open/);
+});
+
+test("a store must name its clients, which its snapshot carries", async (context) => {
+  context.skip(!succeeds("etcdctl", "version"), "needs `etcdctl`");
+  expect((await command("store create vague --protocol etcd")).stderr).toContain("--allow-all");
+  const door = await doorOf(`store create kept --protocol etcd --allow ann ${ports[0]}`);
+  const { authority, certificate, key } = filesIn(join(scratch.path, "shop"), "ann");
+  const file = join(scratch.path, "kept.db");
+  const tls = ["--cacert", authority, "--cert", certificate, "--key", key];
+  await promisify(execFile)("etcdctl", ["--endpoints", door, ...tls, "snapshot", "save", file]);
+  const clone = await json(`store create thawed --from-snapshot ${file} ${ports[1]}`);
+  expect(clone).toMatchObject({ allow: ["ann"] });
+  await must("store set thawed --allow-all");
+  const { stderr } = await command(`store restore thawed --from-snapshot ${file} --yes`);
+  expect(stderr).toContain("the source is private");
+  for (const name of ["kept", "thawed"]) await must(`store rm ${name} --delete-data --yes`);
 });
 
 test("destroying data needs an answer at a terminal, or --yes", async (context) => {
   context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
   const hasKey = async () => (await command("get /stores/doomed/key")).code === 0;
-  await must("store create blank --protocol etcd");
-  await must("store create doomed --protocol etcd --deletion-protection");
+  await must("store create blank --protocol etcd --allow-all");
+  await must("store create doomed --protocol etcd --allow-all --deletion-protection");
   await must("put /stores/doomed/key value");
   const [restore, remove] = ["restore doomed --from-store blank", "rm doomed --delete-data"];
   for (const line of [restore, remove]) {
@@ -131,10 +155,10 @@ test("destroying data needs an answer at a terminal, or --yes", async (context) 
 
 test("an answer does not count for a later store of the same name", async (context) => {
   context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
-  await must(`store create reused --protocol etcd ${ports[0]}`);
+  await must(`store create reused --protocol etcd --allow-all ${ports[0]}`);
   const replace = async () => {
     await must("store rm reused --delete-data --yes");
-    await must(`store create reused --protocol etcd ${ports[0]}`);
+    await must(`store create reused --protocol etcd --allow-all ${ports[0]}`);
     await must("put /stores/reused/key later");
   };
   for (const line of ["restore reused --from-store reused", "rm reused --delete-data"]) {
@@ -152,7 +176,7 @@ test("`backup restore` asks at a terminal before its first write", async (contex
   const paths = ["/asked/store/key", "/asked/beside"];
   const put = (value: string) => Promise.all(paths.map((it) => must(`put ${it} ${value}`)));
   const values = async () => (await Promise.all(paths.map((it) => must(`get ${it}`)))).join("");
-  await must(`store create asked --protocol etcd --root /asked/store ${ports[0]}`);
+  await must(`store create asked --protocol etcd --allow-all --root /asked/store ${ports[0]}`);
   await put("old");
   await must(`backup create ${location}`);
   await put("new");
@@ -170,14 +194,14 @@ test("`backup restore` asks at a terminal before its first write", async (contex
 
 test("a clone from a backup is private if its source has become private since", async () => {
   const place = join(scratch.path, "backups-open");
-  await must(`store create closing --protocol etcd ${ports[0]}`);
+  await must(`store create closing --protocol etcd --allow-all ${ports[0]}`);
   await must(`backup create --to ${place} --path /stores/closing`);
   await must("store set closing --allow web");
   const source = `--from ${place} --from-store closing`;
   expect(await json(`store create past ${source} ${ports[1]}`)).toMatchObject({ allow: ["web"] });
   await must("store set past --allow-all");
   const { stderr } = await command(`store restore past ${source} --dry-run`);
-  expect(stderr).toContain("the source is private, but store past is not");
+  expect(stderr).toContain("the source is private, but store past admits every client");
   for (const name of ["closing", "past"]) await must(`store rm ${name} --delete-data --yes`);
   // The platform no longer knows whom the source allowed.
   const clone = `store create past ${source} ${ports[1]}`;
@@ -188,7 +212,7 @@ test("a clone from a backup is private if its source has become private since", 
 test("a copy that needs a client certificate is refused at an open target", async () => {
   const door = await doorOf(`store create certified --protocol etcd --allow ann ${ports[0]}`);
   await must("put /stores/certified/key value");
-  await must(`store create copied --protocol etcd ${ports[1]}`);
+  await must(`store create copied --protocol etcd --allow-all ${ports[1]}`);
   const { authority, certificate, key } = filesIn(join(scratch.path, "shop"), "ann");
   const flags = `etcd://${door} --cacert ${authority} --cert ${certificate} --key ${key}`;
   const copy = (line: string) => command(`${line} ${flags} --store copied`);
@@ -204,7 +228,7 @@ test("a copy that needs a client certificate is refused at an open target", asyn
 
 test("a backup is restored neither over a protected store nor into it", async () => {
   const location = `--to ${join(scratch.path, "backups")}`;
-  await must("store create saved --protocol etcd --deletion-protection");
+  await must("store create saved --protocol etcd --allow-all --deletion-protection");
   await must("put /stores/saved/key old");
   await must(`backup create ${location} --path /stores/saved`);
   await must("put /stores/saved/key new");
@@ -217,7 +241,7 @@ test("a backup is restored neither over a protected store nor into it", async ()
 
 test("a backup of one key is not restored into a protected store, whatever the path", async () => {
   const location = `--to ${join(scratch.path, "backups-of-a-key")}`;
-  await must("store create partial --protocol etcd --deletion-protection");
+  await must("store create partial --protocol etcd --allow-all --deletion-protection");
   await must("put /stores/partial/key old");
   await must(`backup create ${location} --path /stores/partial/key`);
   await must("put /stores/partial/key new");
@@ -231,7 +255,9 @@ test("a backup of one key is not restored into a protected store, whatever the p
 test("a copy to a path above a protected store does not overwrite it", async () => {
   const door = await doorOf("store create origin --protocol zookeeper --plain-text");
   const source = `zookeeper://${door}`;
-  await must("store create below --protocol zookeeper --root /teams/below --deletion-protection");
+  await must(
+    "store create below --protocol zookeeper --allow-all --root /teams/below --deletion-protection",
+  );
   await must("put /teams/below/key new");
   await must("put /stores/origin/below/key old");
   for (const line of ["import", "migrate cutover --yes --quiet 0 --overwrite"]) {

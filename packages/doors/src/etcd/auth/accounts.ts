@@ -24,6 +24,8 @@ export interface User {
 /** The users and roles under a door's root, replicated to every node that serves the door. */
 export interface Accounts {
   readonly enabled: boolean;
+  /** Whether authentication also closes the root at all other ports. */
+  readonly closesRoot?: boolean | undefined;
   /** Incremented on every change, except when authentication is enabled. */
   readonly revision: number;
   /** The key that signs users' tokens, in base64. */

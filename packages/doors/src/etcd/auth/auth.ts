@@ -52,14 +52,18 @@ export class AuthService {
     this.#wallMs = wallMs;
   }
 
-  /** Enables authentication with a new key, so that tokens from an earlier period stay invalid. */
+  /**
+   * Enables authentication with a new key, so that tokens from an earlier period stay invalid. If
+   * it is on already, but guards only the doors, this closes the root.
+   */
   enable(_request: object, call: EtcdCall): Promise<object> {
-    return this.#change(call, ({ enabled, users, revision }) => {
-      if (enabled) return undefined;
+    return this.#change(call, ({ enabled, closesRoot, users, revision }) => {
+      if (enabled) return closesRoot === true ? undefined : { closesRoot: true, revision };
       const root = users[rootUser];
       if (root === undefined) throw refusal("rootUserMissing");
       if (!root.roles.includes(rootRole)) throw refusal("rootRoleMissing");
-      return { enabled: true, revision, secret: randomBytes(32).toString("base64") };
+      const secret = randomBytes(32).toString("base64");
+      return { enabled: true, closesRoot: true, revision, secret };
     });
   }
 

@@ -10,6 +10,7 @@ import {
   keyAt,
   type KeyRange,
   noRole,
+  passedDoorOf,
   permission,
   permits,
   type StoreGuard,
@@ -48,7 +49,9 @@ export class RuleGuard {
   readonly #store: RuledStore;
   #known: StoreGuard | undefined;
   #stores: StoreGuard | undefined;
-  /** Whether the door is in a node's file, and its root is at or below that of a private store. */
+  /** The guarded paths, except for the door's own root if only its own users close it. */
+  #paths: readonly string[] = [];
+  /** Whether the door is in a node's file, and its root is in a private store or a closed root. */
   #isInside = false;
 
   constructor(store: RuledStore) {
@@ -65,10 +68,12 @@ export class RuleGuard {
     const { id, root, tree } = this.#store;
     const { guard } = tree.stores;
     if (guard === this.#known) return this.#stores;
-    const isNear = guard?.paths.some((it) => isWithin(it, root) || isWithin(root, it)) === true;
+    const closed = guard?.closedRoots.filter((it) => it !== root) ?? [];
+    this.#paths = [...(guard?.paths ?? []), ...closed];
+    const isNear = this.#paths.some((it) => isWithin(it, root) || isWithin(root, it));
     this.#known = guard;
     this.#stores = isNear && !id ? guard : undefined;
-    this.#isInside = this.#stores?.roots.some((it) => isWithin(root, it)) === true;
+    this.#isInside = [...(guard?.roots ?? []), ...closed].some((it) => isWithin(root, it));
     return this.#stores;
   }
 
@@ -103,9 +108,9 @@ export class RuleGuard {
     const { stores } = this;
     const { root } = this.#store;
     if (stores === undefined) return true;
-    const caller = [...identities, noRole];
+    const caller = [...identities, noRole, passedDoorOf(root)];
     const directory = directoryOf(root, range);
-    const below = stores.paths.filter((it) => isWithin(it, directory) && meets(root, range, it));
+    const below = this.#paths.filter((it) => isWithin(it, directory) && meets(root, range, it));
     return [directory, ...below].every((path) => {
       if (use === "erase") return !stores.refuse(caller, "delete", path);
       if (use !== "write") return !refuseByStores(stores, caller, aspects[use], path);
@@ -120,7 +125,8 @@ export class RuleGuard {
   permitsRoot(identities: readonly string[], verb: Verb): boolean {
     const { stores } = this;
     if (stores === undefined || !this.#isInside) return true;
-    return !stores.refuse([...identities, noRole], verb, this.#store.root);
+    const { root } = this.#store;
+    return !stores.refuse([...identities, noRole, passedDoorOf(root)], verb, root);
   }
 
   /** Whether a caller may perform store-wide admin operations. */

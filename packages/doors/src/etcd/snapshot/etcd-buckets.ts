@@ -1,4 +1,4 @@
-import type { StoredValue } from "@meridian/tree";
+import { type ContentSource, sourceMark, type StoredValue } from "@meridian/tree";
 import protobuf from "protobufjs";
 import type { Accounts } from "../auth/accounts.ts";
 import { isBcrypt } from "../auth/bcrypt.ts";
@@ -16,6 +16,8 @@ export interface StoreState {
   readonly keys: readonly SavedKey[];
   readonly leases: readonly { readonly id: bigint; readonly ttlSeconds: number }[];
   readonly accounts: Accounts;
+  /** Set for a private store, so that the content stays private. etcd ignores it. */
+  readonly source?: ContentSource | undefined;
 }
 
 /** A field of a protobuf message: its number, and a number or bytes. */
@@ -29,7 +31,7 @@ type Field = readonly [number, Int64 | Uint8Array | undefined];
 export function* etcdBuckets(
   state: StoreState,
 ): Steps<Readonly<Record<string, readonly BoltEntry[]>>> {
-  const { revision, keys, leases, accounts } = state;
+  const { revision, keys, leases, accounts, source } = state;
   const users = Object.entries(accounts.users).map(([name, { roles, password }]) => {
     const options: Field = [4, message([1, Number(password === "")])];
     const held = roles.toSorted().map((role): Field => [3, Buffer.from(role)]);
@@ -51,10 +53,12 @@ export function* etcdBuckets(
     return boltEntry(bigEndian(id), message([1, bitsOf(id)], [2, ttlSeconds]));
   });
   const marks = ["finishedCompactRev", "scheduledCompactRev"];
+  const meta = marks.map((name) => boltEntry(name, revisionKey(revision, 0)));
+  if (source !== undefined) meta.push(boltEntry(sourceMark, Buffer.from(JSON.stringify(source))));
   return {
     key: yield* versionsOf(keys, revision),
     lease: granted.sort(byKey),
-    meta: marks.map((name) => boltEntry(name, revisionKey(revision, 0))),
+    meta: meta.sort(byKey),
     auth: [
       boltEntry("authEnabled", Buffer.of(Number(accounts.enabled))),
       boltEntry("authRevision", bigEndian(BigInt(accounts.revision))),

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isWithin, type StoredValue, type Value } from "@meridian/tree";
+import { isPrivate, isWithin, sourceOf, type StoredValue, type Value } from "@meridian/tree";
 import { leaseOf } from "@meridian/serving";
 import type { Holding } from "@meridian/transport";
 import type { AccountBook } from "../auth/accounts.ts";
@@ -93,7 +93,9 @@ export class Snapshots {
     // A page that was read twice, or by another node, would give keys the wrong values.
     if (values.length !== keys.length) throw refusal("timeout");
     keepOnly(caller, []);
-    return { revision, keys, leases, accounts };
+    const record = store.tree.stores.at(store.root);
+    const source = record && isPrivate(record) ? sourceOf(record) : undefined;
+    return { revision, keys, leases, accounts, source };
   }
 
   /** The store's leases. A session of another kind that owns keys becomes a lease too. */

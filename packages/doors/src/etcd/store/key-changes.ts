@@ -3,6 +3,7 @@ import {
   type Key,
   keyAt,
   noRole,
+  passedDoorOf,
   switchMark,
   type Transaction,
   type ValueChange,
@@ -52,7 +53,7 @@ export function pastChangesOf(
   // The steps of the deletion have every last value, and their home's clock may be ahead.
   const isStep = changes.some(({ path }) => path.endsWith(`/${switchMark}`));
   const reached = changes.filter(({ path }) => isWithin(path, within));
-  if (guard.hidesPast([noRole], reached, isStep ? 0 : timeMs)) return undefined;
+  if (guard.hidesPast([noRole, passedDoorOf(root)], reached, isStep ? 0 : timeMs)) return undefined;
   return keyChangesOf(root, transaction, within);
 }
 

@@ -1,5 +1,7 @@
 import type { Remark } from "@meridian/input";
+import { hasChosenClients } from "@meridian/tree";
 
+import { desiredStores } from "../desired-store.ts";
 import { doorSystems, regionalRoot } from "../door-roots.ts";
 import type { NodeDocument } from "../schema.ts";
 import { exposedListeners } from "./exposure.ts";
@@ -12,7 +14,12 @@ export function missingChoices(
   config: NodeDocument,
   region: string = config.region,
 ): readonly Remark[] {
-  return [...plainTextChoice(config), ...rootChoices(config, region), ...prefixChoices(config)];
+  return [
+    ...plainTextChoice(config),
+    ...rootChoices(config, region),
+    ...prefixChoices(config),
+    ...clientChoices(config),
+  ];
 }
 
 /** Whether the clusters that a configuration lists are in more than one region. */
@@ -52,4 +59,13 @@ function* prefixChoices({ tokens }: NodeDocument): Iterable<Remark> {
     "give each issuer a prefix, or choose shared names with `prefix: none`";
   for (const [at, { prefix }] of issuers.entries())
     if (prefix === undefined) yield { path: `tokens.issuers[${at}].prefix`, message };
+}
+
+function* clientChoices({ tls, stores }: NodeDocument): Iterable<Remark> {
+  if (typeof tls !== "object") return;
+  const message =
+    "does not say who may connect: name the certificates in `allow`, set `ownTls`, " +
+    "or admit those of all teams with `allowAll: true`";
+  for (const store of desiredStores(stores))
+    if (!hasChosenClients(store)) yield { path: `stores.${store.name}`, message };
 }

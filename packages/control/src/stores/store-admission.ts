@@ -1,0 +1,87 @@
+import type { Caller } from "@meridian/transport";
+import { hasChosenClients, isPrivate, type StoreRecord, unmatchedInStore } from "@meridian/tree";
+import type { IRestoreBegin, IRestoreStoreRequest, IStore } from "@meridian/wire";
+import { refused } from "../platform/move-refusal.ts";
+import type { PlatformContext } from "../platform/platform-context.ts";
+import type { DoorsAsked } from "./node-doors.ts";
+import { rootOf } from "./store-creation.ts";
+import { named } from "./store-edits.ts";
+import { refuseExposure, withPrivacyOf } from "./store-privacy.ts";
+
+const choices = "--allow NAME, --own-tls or --allow-all";
+
+/**
+ * Decides who may connect to a new or changed store. The node that takes the call does this, since
+ * a leader of the previous release would drop the fields that it needs.
+ * All methods throw a `MeridianError` that names the choice to make.
+ */
+export class StoreAdmission {
+  readonly #context: PlatformContext;
+  readonly #doors: DoorsAsked;
+  readonly #platform: string | undefined;
+
+  constructor(context: PlatformContext, doors: DoorsAsked, { identity }: Caller) {
+    this.#context = context;
+    this.#doors = doors;
+    this.#platform = identity?.platform;
+  }
+
+  /** Checks a new store. `known` has the settings that an earlier store had, however odd. */
+  async checkNew(
+    spec: IStore,
+    table: readonly StoreRecord[],
+    known?: Pick<StoreRecord, "allow" | "root">,
+  ): Promise<void> {
+    const root = rootOf(spec);
+    const present = table.filter(({ state }) => state !== "deleted");
+    // A removed store returns with its settings, and any other refuses the name or the root.
+    const old = present.find((it) => it.root === root || it.name === spec.name);
+    this.#checkNames(spec, known ?? old);
+    if (old !== undefined || hasChosenClients(spec) || !(await this.#hasTls())) return;
+    throw refused(`say who may connect to store ${spec.name}: add ${choices}`);
+  }
+
+  /** Checks a change of the named fields. */
+  async checkChange(old: StoreRecord, spec: IStore, fields: readonly string[]): Promise<void> {
+    const ownTls = fields.includes("ownTls") ? spec.ownTls : old.ownTls === true;
+    if (fields.includes("allow")) return this.#checkNames({ ...spec, ownTls, root: "" }, old);
+    const isOpened = isPrivate(old) && !isPrivate({ ...old, ownTls });
+    const isPlain = fields.includes("plainText") && spec.plainText;
+    if (!isOpened || isPlain || !(await this.#hasTls())) return;
+    const cause = `without its own TLS, store ${old.name} would admit every certificate`;
+    throw refused(`${cause}: add --allow NAME or --allow-all`);
+  }
+
+  /** Checks the beginning of a restore. Returns it with the privacy that a new store takes. */
+  async begun(
+    { name, acceptOpen }: IRestoreStoreRequest,
+    begin: IRestoreBegin,
+    table: readonly StoreRecord[],
+  ): Promise<IRestoreBegin> {
+    const { source } = begin;
+    if (begin.create === undefined) {
+      if (source !== undefined && !acceptOpen) refuseExposure(named(table, name), source, table);
+      return begin;
+    }
+    const spec = { ...begin.create, name };
+    const create = source === undefined ? spec : withPrivacyOf(spec, source, table);
+    const inherited = isPrivate(spec) ? source?.allow : create.allow;
+    await this.checkNew(create, table, { allow: inherited, root: source?.root ?? "" });
+    return { ...begin, create };
+  }
+
+  #checkNames(spec: IStore, known: Pick<StoreRecord, "allow" | "root"> | undefined): void {
+    const allow = spec.allow.filter((it) => spec.allowAll || known?.allow?.includes(it) !== true);
+    const root = spec.root === known?.root ? "" : spec.root;
+    const { member, topology } = this.#context;
+    const regions = [...new Set([...topology().map((it) => it.region), ...member.tree.regions])];
+    const fault = unmatchedInStore({ ...spec, allow, root }, { platform: this.#platform, regions });
+    if (fault !== undefined) throw refused(fault);
+  }
+
+  /** Only nodes without TLS make the choice needless, so silence does not. */
+  async #hasTls(): Promise<boolean> {
+    const answers = (await this.#doors.all()).flatMap(({ doors }) => doors ?? []);
+    return answers.length === 0 || answers.some(({ lacksTls }) => !lacksTls);
+  }
+}

@@ -1,0 +1,121 @@
+import {
+  accountsName,
+  admitsAll,
+  authenticationIn,
+  comparePaths,
+  type ContentPart,
+  type ContentSource,
+  isPrivate,
+  joinPath,
+  type StoreRecord,
+  type Tree,
+} from "@meridian/tree";
+import { blocked, type IStore } from "@meridian/wire";
+import { refused } from "../platform/move-refusal.ts";
+import { rootOf } from "./store-creation.ts";
+
+/**
+ * The settings of a new store that gets content. Unless they say who may connect, they take that
+ * from a private source. An open source passes its choice on only if it is brought back itself.
+ * @throws {MeridianError} BAD_ARGUMENTS if the source was private, but its clients are not known.
+ */
+export function withPrivacyOf(
+  spec: IStore,
+  source: ContentSource,
+  table: readonly StoreRecord[],
+): IStore {
+  if (isPrivate(spec) || spec.allowAll) return spec;
+  const strictest = strictestOf(source, table);
+  if (isPrivate(strictest)) {
+    const { allow = [], ownTls = false, noClientCerts = false } = strictest;
+    return {
+      ...spec,
+      allow: [...allow],
+      ownTls,
+      noClientCerts: spec.noClientCerts || noClientCerts,
+    };
+  }
+  if (!wasClosedSince(source, table))
+    return { ...spec, allowAll: spec.name === source.name && rootOf(spec) === source.root };
+  throw refused(
+    `store ${source.name} was open at that moment, but private when it was deleted: give ` +
+      "`meridian store create --from` its clients with --allow or --own-tls, or add --allow-all",
+  );
+}
+
+/** Keeps another store's private content out of an open one. @throws {MeridianError} */
+export function refuseExposure(
+  target: StoreRecord,
+  source: ContentSource,
+  table: readonly StoreRecord[],
+): void {
+  if (source.id === target.id || !admitsAll(target)) return;
+  const strictest = strictestOf(source, table);
+  const isClosed = isPrivate(strictest) || wasClosedSince(source, table);
+  // A store that asks for no certificate is closed only at Meridian's own port.
+  if (!isClosed || (isPrivate(target) && strictest.noClientCerts === true)) return;
+  const { name } = target;
+  throw blocked(
+    `the source is private, but store ${name} admits every client: run ` +
+      `\`meridian store set ${name} --allow NAME\` first, or ${acceptOpen(name)}`,
+  );
+}
+
+/** Where a part of a store's next content begins. */
+interface PartPlace extends Pick<StoreRecord, "name" | "root"> {
+  /** The last path of the parts before it. */
+  readonly lastPath: string;
+}
+
+/**
+ * Refuses the part of a restore which shows that the store would lose etcd's authentication. Nodes
+ * arrive in tree order, so that is the part that has the accounts, or passes their place.
+ * @throws {MeridianError}
+ */
+export function refuseLostAuthentication(
+  tree: Tree,
+  { name, root, lastPath }: PartPlace,
+  nodes: ContentPart["nodes"] | "end",
+): void {
+  if ((tree.stores.authentication.present.get(root) ?? "off") === "off") return;
+  const path = joinPath(root, accountsName);
+  if (lastPath !== "" && comparePaths(lastPath, path) >= 0) return;
+  if (nodes !== "end") {
+    const next = nodes.find((it) => comparePaths(it.path, path) >= 0);
+    if (next === undefined || (next.path === path && authenticationIn(next.data) !== "off")) return;
+  }
+  throw blocked(
+    `store ${name} has etcd's authentication, but its source has none: ` +
+      `run \`etcdctl auth disable\` first, or ${acceptOpen(name)}`,
+  );
+}
+
+function acceptOpen(name: string): string {
+  return `add --accept-open to \`meridian store restore ${name}\``;
+}
+
+/**
+ * A source with the stricter of two privacies: that which it had when it was read, and that of the
+ * present store with its data. A store gets another id if it is removed and brought back.
+ */
+function strictestOf(source: ContentSource, table: readonly StoreRecord[]): ContentSource {
+  const present = table.filter(({ state }) => state !== "deleted");
+  const live =
+    present.find(({ id }) => id === source.id) ?? present.find(({ root }) => root === source.root);
+  if (live === undefined || !isPrivate(live)) return source;
+  if (!isPrivate(source)) return live;
+  const allow = live.allow?.filter((it) => source.allow?.includes(it)) ?? [];
+  // An empty list would admit every certificate.
+  if (allow.length > 0 && Boolean(live.ownTls) === Boolean(source.ownTls))
+    return { ...source, allow };
+  // Another store at that root may be another team's.
+  return live.id === source.id ? live : source;
+}
+
+/** Whether a source was private at its deletion. The platform no longer knows whom it allowed. */
+function wasClosedSince({ id, root, atMs }: ContentSource, table: readonly StoreRecord[]): boolean {
+  return table.some(({ privateUntilMs, ...gone }) => {
+    if (privateUntilMs === undefined) return false;
+    return gone.id === id || (gone.root === root && privateUntilMs >= (atMs || Infinity));
+  });
+}

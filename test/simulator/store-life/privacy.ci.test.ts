@@ -1,0 +1,78 @@
+/** The servers decide who may use a new store, and keep content as closed as it was. */
+import type { StoreContent } from "@meridian/admin";
+import { sourceOf } from "@meridian/tree";
+import { expect, test } from "vitest";
+import { a } from "../zones/staged.ts";
+import { storeStage, withDoors } from "./store-stage.ts";
+
+const withTls = () => storeStage((part) => withDoors(part, true));
+const top = { path: "/", stat: {} };
+const key = { path: "/key", stat: { czxid: 1, mzxid: 1 }, data: Buffer.from("hunter2") };
+const plain: StoreContent = { protocol: "etcd", revision: 9, nodes: [top, key], leases: [] };
+const users = { enabled: true, secret: "a2V5", users: {}, roles: {} };
+const accounts = { ...key, path: "/%!accounts", data: Buffer.from(JSON.stringify(users)) };
+const guarded: StoreContent = { ...plain, nodes: [top, accounts, key] };
+
+test("with TLS, a new store must say who may connect, and a removed one keeps that", async () => {
+  const { create, set, remove, restore, done, list } = await withTls();
+  await expect(create("s")).rejects.toThrow("--allow NAME, --own-tls or --allow-all");
+  await expect(done(restore("s", plain, { create: { home: a } }))).rejects.toThrow("--allow-all");
+  expect(await list()).toEqual([]);
+  expect(await create("s", { allowAll: true })).toMatchObject({ allowAll: true });
+  await set("s", { allow: ["web"] });
+  await remove("s", false);
+  expect(await create("s")).toMatchObject({ allow: ["web"], allowAll: false });
+  await remove("s", false);
+  expect(await create("s", { allowAll: true })).toMatchObject({ allow: [] });
+
+  await create("own", { ownTls: true });
+  await expect(set("own", { ownTls: false })).rejects.toThrow("would admit every certificate");
+  await expect(set("own", { allowAll: false })).rejects.toThrow("`allow_all` is off");
+  expect(await set("own", { ownTls: false, allowAll: true })).toMatchObject({ allowAll: true });
+});
+
+test("a name that can match nothing is refused", async () => {
+  const { create, set } = await withTls();
+  await create("s", { allow: ["*.example.com", `meridian://shop/${a}/client/web`] });
+  for (const name of ["team-*", "user:ann", "meridian://shop/mars/client/web", " web"]) {
+    const refusal = { code: "BAD_ARGUMENTS" };
+    await expect(create("t", { allow: [name] })).rejects.toMatchObject(refusal);
+    await expect(set("s", { allow: [name] })).rejects.toMatchObject(refusal);
+  }
+  await expect(create("t", { allowAll: true, root: "/teams/*" })).rejects.toThrow("no wildcard");
+  await expect(create("t", { allowAll: true, allow: ["web"] })).rejects.toThrow("both");
+});
+
+test("private content makes a new store private, and is refused by an open one", async () => {
+  const { create, set, restore, done, treeOf } = await withTls();
+  await create("vault", { allow: ["web", "api"] });
+  await create("open", { allowAll: true });
+  const content = { ...plain, source: sourceOf(treeOf(a).stores.at("/stores/vault")!) };
+  await set("vault", { allow: ["web", "job"] });
+  const clone = await done(restore("clone", content, { create: { home: a } }));
+  expect(clone.allow).toEqual(["web"]);
+  await expect(done(restore("open", content))).rejects.toThrow("--accept-open");
+  expect(treeOf(a).stat("/stores/open/key")).toBeUndefined();
+  await done(restore("open", content, { acceptOpen: true }));
+  expect(treeOf(a).stat("/stores/open/key")).toBeDefined();
+});
+
+test("content with authentication closes its store, and no other content opens it", async () => {
+  const { client, create, restore, remove, done, treeOf } = await storeStage();
+  await create("s");
+  const read = () => done(client.get("/stores/s/key"));
+  await done(restore("s", guarded));
+  await expect(read()).rejects.toThrow("etcd's authentication closes");
+  for (const content of [plain, { ...plain, nodes: [top] }])
+    await expect(done(restore("s", content))).rejects.toThrow("etcdctl auth disable");
+  await expect(read()).rejects.toThrow("etcd's authentication closes");
+  await done(restore("s", plain, { acceptOpen: true }));
+  expect((await read()).text).toBe("hunter2");
+
+  await done(restore("s", guarded));
+  const { stores } = treeOf(a);
+  const closedUntilMs = stores.authentication.past.get("/stores/s") ?? 0;
+  await remove("s", true);
+  expect(stores.authentication.present.size).toBe(0);
+  expect(stores.authentication.past.get("/stores/s")).toBeGreaterThan(closedUntilMs);
+});
