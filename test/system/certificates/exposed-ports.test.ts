@@ -1,5 +1,5 @@
 /** What a node with TLS shows, beside its own port, to callers that have no identity. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -8,7 +8,7 @@ import { createAuthority, issueCertificate } from "@meridian/security";
 import { expect, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
-import { meridian } from "../support/program.ts";
+import { meridian, meridianOk } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { filesIn, tlsIn } from "./certificate-files.ts";
 
@@ -26,7 +26,7 @@ test("by default, only the probes are open to a caller without an identity", asy
     expect(await node.secure(port, "web")).toMatch(/^200 .*# TYPE/s);
     expect(await node.secure(port, "nameless")).toMatch(/^403 .*contains no identity/);
   }
-  expect(await node.status()).toMatchObject({ code: 0, stderr: "" });
+  expect(await node.run("status")).toMatchObject({ code: 0, stderr: "" });
 });
 
 test("what a file opens is served, and `status` lists it", async () => {
@@ -34,10 +34,25 @@ test("what a file opens is served, and `status` lists it", async () => {
   await using node = await start(scratch, { tls: { allowAll: true }, certificates: "off" });
   expect(await node.plain("/metrics")).toMatch(/^200 .*# TYPE/s);
   expect(await node.secure(node.doorPort, "nameless")).toMatch(/^200 /);
-  const { code, stderr } = await node.status();
+  const { code, stderr } = await node.run("status");
   expect(code).toBe(0);
   expect(stderr).toContain("every certificate of the CA is admitted at local-1");
   expect(stderr).toContain("the metrics of local-1 need no certificate");
+});
+
+test("an upgrade stops no node whose certificate, which only it has, needs a choice", async () => {
+  await using scratch = new Scratch("exposed-ports");
+  const own = filesIn(join(scratch.path, "certificates"), "nameless");
+  await using node = await start(scratch, { tls: { ...own, allowAll: true } });
+  const file = join(scratch.path, "fleet.yaml");
+  const restarted = join(scratch.path, "restarted");
+  const fleet = { platform: "shop", address: node.address, regions: { local: { voters: 1 } } };
+  writeFileSync(file, JSON.stringify({ ...fleet, certificates: join(scratch.path, "elsewhere") }));
+  const command = ["--command", `touch ${restarted}`];
+  const { code, stderr } = await node.run("fleet", "upgrade", file, ...command);
+  expect(stderr).toMatch(/has no identity.*tls\.allowAll/s);
+  expect(code).toBe(2);
+  expect(existsSync(restarted)).toBe(false);
 });
 
 async function start(scratch: Scratch, chosen: { tls?: object; certificates?: string }) {
@@ -53,12 +68,13 @@ async function start(scratch: Scratch, chosen: { tls?: object; certificates?: st
   const cluster = await Cluster.start(scratch, 1, settings, { tls: tlsIn(folder, "web") });
   const environment = { MERIDIAN_CONTEXTS: join(scratch.path, "contexts.json") };
   const files = Object.entries(filesIn(folder, "web")).flatMap(([key, it]) => [`--${key}`, it]);
-  const place = ["--endpoints", cluster.nodes[0]?.address ?? "", ...files];
-  await meridian(["context", "add", "web", ...place], { environment });
+  const address = cluster.nodes[0]?.address ?? "";
+  await meridianOk(["context", "add", "web", "--endpoints", address, ...files], { environment });
   return {
+    address,
     metricsPort,
     doorPort,
-    status: () => meridian(["status", "--context", "web"], { environment }),
+    run: (...words: string[]) => meridian([...words, "--context", "web"], { environment }),
     async plain(path: string): Promise<string> {
       const response = await fetch(`http://127.0.0.1:${metricsPort}${path}`);
       return `${response.status} ${await response.text()}`;
