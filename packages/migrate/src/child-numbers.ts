@@ -21,19 +21,21 @@ type Numbering = Pick<Meridian, "exists" | "multi">;
 /**
  * Advances a node's sequence counter to at least `next`, so that no name or fencing token is issued
  * twice. Consumes at most `budget` sequence numbers, and returns the number consumed.
+ * `uncounted` children of the node are known to have taken no number.
  */
 export async function passNumbers(
   meridian: Numbering,
   parent: string,
   next: number,
   budget: number,
+  uncounted: number = 0,
 ): Promise<number> {
   let used = 0;
   let tries = 0;
   while (used < budget) {
     const { stat } = await meridian.exists(parent, { consistency: "strict" });
     // A blank child, such as the root of a zone, adds a half that its parent has not counted.
-    const present = Math.floor(nextNumber(stat));
+    const present = Math.floor(nextNumber(stat) - uncounted / 2);
     const missing = Math.min(next - present, budget - used, numbersAtOnceMax * openMax);
     if (stat === undefined || missing <= 0) return used;
     const portions = Array.from({ length: Math.ceil(missing / numbersAtOnceMax) }, (_, place) => {

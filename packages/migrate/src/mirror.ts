@@ -175,7 +175,8 @@ export class Mirror implements AsyncDisposable {
   async raiseNumbers(budget: number): Promise<boolean> {
     let left = budget;
     for (const [parent, next] of this.#numbers) {
-      left -= await passNumbers(this.#meridian, parent, next, left);
+      const hasRecord = parent === this.#options.to && this.#record.uncountedAt !== undefined;
+      left -= await passNumbers(this.#meridian, parent, next, left, hasRecord ? 1 : 0);
       if (left <= 0) return false;
       this.#numbers.delete(parent);
     }

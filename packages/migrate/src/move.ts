@@ -21,7 +21,7 @@ import { Mirror, TargetMovedError } from "./mirror.ts";
 import { named, type Omission, omissionsOf, refuseLosses } from "./omissions.ts";
 import { loginOf, refuseOpenTarget, secretsAmong } from "./open-target.ts";
 import { refusePartial } from "./partial-source.ts";
-import { encodeRecord, readRecord, type StoredRecord } from "./record.ts";
+import { encodeRecord, readRecord, type StoredRecord, storedOf } from "./record.ts";
 import { refuseProtectedTarget } from "./target-guards.ts";
 
 /** A migration's source and target. */
@@ -217,7 +217,7 @@ async function beginMove(
     const { stat } = await meridian.create(migrationRecordPath(to), encodeRecord(fresh), {
       parents: true,
     });
-    return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
+    return storedOf(fresh, stat);
   }
   const { version } = stored;
   const record = { ...stored.record, ...choice };

@@ -1,4 +1,4 @@
-import type { Meridian } from "@meridian/client";
+import type { Meridian, Stat } from "@meridian/client";
 import { hasCode, InputError } from "@meridian/input";
 import { migrationRecordPath } from "@meridian/tree";
 
@@ -9,7 +9,7 @@ const othersMax = 1_000;
 
 /**
  * Persistent migration state. Writing it is what marks a transaction as the migration's own. The
- * ZooKeeper door knows a record by its first two keys.
+ * servers know a record by its first two keys.
  */
 export interface MoveRecord {
   readonly format: 1;
@@ -24,6 +24,8 @@ export interface MoveRecord {
   readonly shared?: readonly string[];
   /** When the copy was last known to be up to date. Milliseconds since 1970. */
   readonly currentMs: number;
+  /** The zxid at which the migration began, if the record has taken no number of the target. */
+  readonly uncountedAt?: number;
   /** Whether an operator has accepted that the target is open. */
   readonly acceptsOpen?: true;
   /** Time of the cutover, in milliseconds since 1970. */
@@ -34,8 +36,17 @@ export interface MoveRecord {
 export interface StoredRecord {
   readonly record: MoveRecord;
   readonly version: number;
+  /** The zxid at which the migration began. */
   readonly czxid: number;
   readonly mzxid: number;
+}
+
+/** Pairs a record with its znode's Stat. A znode that its parent does not count has no `czxid`. */
+export function storedOf(record: MoveRecord, stat: Stat): StoredRecord {
+  const { version, czxid, mzxid } = stat;
+  if (czxid > 0) return { record, version, czxid, mzxid };
+  const { uncountedAt = mzxid } = record;
+  return { record: { ...record, uncountedAt }, version, czxid: uncountedAt, mzxid };
 }
 
 /** Whether a path holds the internal state of a migration or door, rather than user data. */
@@ -57,8 +68,7 @@ export async function readRecord(
 ): Promise<StoredRecord | undefined> {
   try {
     const { text, stat } = await meridian.get(migrationRecordPath(to), { consistency });
-    const record = parseRecord(text, migrationRecordPath(to));
-    return { record, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
+    return storedOf(parseRecord(text, migrationRecordPath(to)), stat);
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return undefined;
     if (hasCode(error, "UNSUPPORTED")) {

@@ -190,7 +190,7 @@ export class TargetCopy implements AsyncDisposable {
 
   /** Returns whether a transaction is the migration's own. If not, reports its paths. */
   #judge(changes: readonly NodeChange[], own: { alone: string | undefined }): boolean {
-    const record = changes.find(({ path }) => path === this.#record);
+    const record = changes.findLast(({ path }) => path === this.#record);
     if (record !== undefined) {
       own.alone = (JSON.parse(record.text ?? "{}") as Partial<MoveRecord>).alone;
       return true;

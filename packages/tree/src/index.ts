@@ -41,7 +41,12 @@ export {
 } from "./stores/store-choice.ts";
 export { admitsAll, isPrivate, isTenant, noRole, passedDoorOf } from "./access/tenants.ts";
 export { isAsked, mayCopyToEdge } from "./remote/seed.ts";
-export { formerBackendsPath, migrationRecordPath } from "./authority/move-records.ts";
+export {
+  formerBackendsPath,
+  isMoveRecord,
+  isZookeeperRecord,
+  migrationRecordPath,
+} from "./authority/move-records.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";

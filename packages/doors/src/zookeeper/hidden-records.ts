@@ -1,7 +1,9 @@
 import {
   formerBackendsPath,
+  isMoveRecord,
   migrationRecordPath,
   nameOf,
+  parentOf,
   UnreadableValueError,
 } from "@meridian/tree";
 import type { IResponse, IStat } from "@meridian/wire";
@@ -10,13 +12,11 @@ import { Unanswerable } from "./translation/plan.ts";
 
 const migrationName = nameOf(migrationRecordPath("/"));
 const backendsName = nameOf(formerBackendsPath("/"));
-/** How every release begins the record of a migration. An application's znode may have its name. */
-const migrationStart = Buffer.from('{"format":1,"source":');
 
 /**
  * The records that a migration keeps below its target. If the target is a queue or a group, its
- * clients would take them for a job or a member. So the door neither lists nor counts them, and
- * deletes them with their parent.
+ * clients would take them for a job or a member. So the door neither lists, counts nor reports
+ * them. The tree deletes them with their parent.
  */
 export class HiddenRecords {
   readonly #platform: Pick<PlatformView, "has" | "dataOf"> | undefined;
@@ -25,21 +25,25 @@ export class HiddenRecords {
     this.#platform = platform;
   }
 
-  /** The paths of the records among a znode's children, as far as this node holds them. */
-  below(path: string): readonly string[] {
-    const backends = formerBackendsPath(path);
-    const found = this.#platform?.has(backends) === true ? [backends] : [];
-    if (this.#isMigrated(path) === true) found.push(migrationRecordPath(path));
-    return found;
+  /** Whether a path is that of a record. Without the znode, the name decides. */
+  has(path: string): boolean {
+    const name = nameOf(path);
+    if (name !== migrationName) return name === backendsName;
+    return this.#isMigrated(parentOf(path)) !== false;
   }
 
-  /** Removes the records from the node's result for a path. */
-  removeFrom<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+  /** Removes the records from a result for a path. `told` are those that its response names. */
+  removeFrom<Result extends Partial<IResponse>>(
+    path: string,
+    result: Result,
+    told: readonly string[] = [],
+  ): Result {
     if (!tellsOfChildren(result)) return result;
     const { node, exists, children, access, count } = result;
     const names = children && this.#shown(path, children.names);
     const unlisted = (children?.names.length ?? 0) - (names?.length ?? 0);
-    const hidden = Math.max(unlisted, this.below(path).length);
+    const named = told.filter((record) => parentOf(record) === path).length;
+    const hidden = Math.max(unlisted, named, count?.records ?? 0, this.#countBelow(path));
     if (hidden === 0) return result;
     return {
       ...result,
@@ -49,6 +53,12 @@ export class HiddenRecords {
       access: lowered(access, hidden),
       count: count && { ...count, count: Math.max(0, count.count - hidden) },
     };
+  }
+
+  /** The number of records among a znode's children, as far as this node holds them. */
+  #countBelow(path: string): number {
+    const hasBackends = this.#platform?.has(formerBackendsPath(path)) === true;
+    return Number(hasBackends) + Number(this.#isMigrated(path) === true);
   }
 
   /** A list may come from a home whose zone this node does not hold. The name decides then. */
@@ -61,8 +71,9 @@ export class HiddenRecords {
   /** Whether the child with the record's name is a record; undefined if this node has none. */
   #isMigrated(path: string): boolean | undefined {
     try {
-      const data = this.#platform?.dataOf?.(migrationRecordPath(path));
-      return data && migrationStart.equals(data.subarray(0, migrationStart.length));
+      const record = migrationRecordPath(path);
+      const data = this.#platform?.dataOf?.(record);
+      return data && isMoveRecord({ path: record, data });
     } catch (cause) {
       if (!(cause instanceof UnreadableValueError)) throw cause;
       throw new Unanswerable(cause.message, { cause });

@@ -148,8 +148,7 @@ export class ZookeeperSession implements ReadOnlySession {
       context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
     const { hidden } = options;
     this.#differences = { hidden, system };
-    const recordsBelow = (path: string): readonly string[] => hidden.below(path);
-    const more = { recordsBelow, arrivalOf, indexOf, movedStat };
+    const more = { arrivalOf, indexOf, movedStat };
     this.#translator = { paths, system, watches: this.watches, identities, ...more };
   }
 
@@ -427,7 +426,8 @@ export class ZookeeperSession implements ReadOnlySession {
   }
 
   #tell(told: readonly IWatchEvents[]): void {
-    const events = this.watches.take(told);
+    const isHidden = (path: string): boolean => this.#differences.hidden.has(path);
+    const events = this.#unlessUnanswerable(() => this.watches.take(told, isHidden)) ?? [];
     if ("message" in events) return this.#outlet.end(`a watch has ended: ${events.message}`);
     for (const event of events) this.#answers.tell(this.#packetOf(event));
     if (this.#answers.waitingBytes > 0) this.#charges.setRequests(this.heldBytes);

@@ -16,16 +16,20 @@ export function shownAnswer(
 ): IResponse {
   const { get, exists, children, getAccess, descendants, set, setAccess } = request;
   const path = (get ?? exists ?? children ?? getAccess ?? descendants ?? set ?? setAccess)?.path;
-  if (path !== undefined) return shownAt(differences, path, answer);
+  if (path !== undefined) return shownAt(differences, path, answer, answer.records);
   const { reads, multi } = answer;
   if (reads !== undefined) {
     const pathAt = (at: number): string => request.multiRead?.parts?.[at]?.path ?? "";
-    const parts = reads.parts.map((part, at) => shownAt(differences, pathAt(at), part));
+    const parts = reads.parts.map((part, at) =>
+      shownAt(differences, pathAt(at), part, answer.records),
+    );
     return { ...answer, reads: { ...reads, parts } };
   }
   if (multi === undefined) return answer;
   const setAt = (at: number): string => request.multi?.operations?.[at]?.set?.path ?? "";
-  const parts = multi.parts.map((part, at) => shownAt(differences, setAt(at), part));
+  const parts = multi.parts.map((part, at) =>
+    shownAt(differences, setAt(at), part, answer.records),
+  );
   return { ...answer, multi: { ...multi, parts } };
 }
 
@@ -33,6 +37,7 @@ function shownAt<Result extends Partial<IResponse>>(
   { hidden, system }: Differences,
   path: string,
   result: Result,
+  records: readonly string[],
 ): Result {
-  return system.addTo(path, hidden.removeFrom(path, result));
+  return system.addTo(path, hidden.removeFrom(path, result, records));
 }

@@ -155,9 +155,13 @@ export class WatchBook {
   /**
    * Converts the node's events to notifications, in ZooKeeper's order: for each change, the znode's
    * own event precedes its parent's child event. Returns an error if the node ended a watch; the
-   * client must then set its watches again on a new connection.
+   * client must then set its watches again on a new connection. A recursive watch leaves out the
+   * descendants for which `isHidden` holds.
    */
-  take(told: readonly IWatchEvents[]): readonly ClientEvent[] | IError {
+  take(
+    told: readonly IWatchEvents[],
+    isHidden?: (path: string) => boolean,
+  ): readonly ClientEvent[] | IError {
     const placed: PlacedEvent[] = [];
     let turn = 0;
     for (const { watch, events, error } of told) {
@@ -166,7 +170,8 @@ export class WatchBook {
       if (error !== undefined) return error;
       const isOnce = entry.sort === "data" || entry.sort === "child";
       if (isOnce && events.length > 0) this.#forget(entry);
-      for (const { kind, path, position, place } of events) {
+      const shown = events.filter(({ path }) => path === entry.path || isHidden?.(path) !== true);
+      for (const { kind, path, position, place } of shown) {
         const type = eventTypes[kind];
         const index = position?.index ?? 0;
         if (index !== placed.at(-1)?.index) turn += 1;

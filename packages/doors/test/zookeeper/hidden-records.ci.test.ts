@@ -9,10 +9,10 @@ import { bodyOf, creation, RawClient } from "../support/raw-zookeeper.ts";
 let platform: LivePlatform;
 let client: RawClient;
 
-async function start(): Promise<void> {
+async function start(doorAt = "us"): Promise<void> {
   platform = await livePlatform();
   await platform.setZones();
-  client = new RawClient(await platform.door("us", "/regions/us"));
+  client = new RawClient(await platform.door(doorAt, "/regions/us"));
   onTestFinished(() => client.close());
   client.timeoutMs = 120_000;
   await client.greet();
@@ -91,4 +91,49 @@ test("the Stat of a multi's setData does not count the records", async () => {
   const { body } = await call(opcode.multi, parts);
   records.partHeader.read(body);
   expect(records.statOnly.read(body).stat.numChildren).toBe(1);
+});
+
+const aclOf = (permissions: number) => [{ permissions, scheme: "world", id: "anyone" }];
+const record = Buffer.from('{"format":1,"source":"zookeeper://old/jobs"}');
+
+function create(path: string, data: Buffer, flags: number) {
+  return call(opcode.create, bodyOf(records.createRequest, { path, data, acl: aclOf(31), flags }));
+}
+
+// The global tier holds no replica of a region.
+test.for(["us", "global"])(
+  "at a door in %s, a migrated znode is like any other",
+  async (doorAt) => {
+    await start(doorAt);
+    const use = async (parent: string) => {
+      const path = `${parent}/jobs`;
+      const { body } = await create(`${path}/job-`, Buffer.of(), 2);
+      const child = records.pathOnly.read(body).path;
+      const counts = [await seen(path), (await seen(parent)).at(-1)];
+      await call(opcode.delete, removal(child));
+      await call(
+        opcode.setAcl,
+        bodyOf(records.setAclRequest, { path, acl: aclOf(1), version: -1 }),
+      );
+      const deletions = [`${path}/%migration`, path].map((it) => call(opcode.delete, removal(it)));
+      return [counts, (await Promise.all(deletions)).map(({ error }) => error === 0)];
+    };
+    for (const path of ["/plain", "/plain/jobs", "/migrated", "/migrated/jobs"])
+      await call(opcode.create, creation(path));
+    await create("/migrated/jobs/%migration", record, 0);
+    const right = [
+      [[["job-0000000000"], 1, 1, 1], 2],
+      [false, true],
+    ];
+    expect([await use("/plain"), await use("/migrated")]).toEqual([right, right]);
+  },
+);
+
+test("a recursive watch does not report the record", async () => {
+  await start();
+  await call(opcode.create, creation("/jobs"));
+  await call(opcode.addWatch, bodyOf(records.addWatchRequest, { path: "/jobs", mode: 1 }));
+  expect((await create("/jobs/%migration", record, 0)).xid).toBe(1);
+  const first = await create("/jobs/one", Buffer.of(), 0);
+  expect([first.xid, records.watchEvent.read(first.body).path]).toEqual([-1, "/jobs/one"]);
 });

@@ -72,7 +72,6 @@ const translator = {
   system: { refuse: () => 0 },
   watches: { add: () => ({ id: 1, watch: { path } }) },
   identities: { listOf: () => ({ entries: acl }) },
-  recordsBelow: () => [],
   arrivalOf: () => 0,
   indexOf: () => 1,
 } as unknown as Translator;

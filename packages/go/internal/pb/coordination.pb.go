@@ -3408,6 +3408,9 @@ type Response struct {
 	// For a door in another cluster: the index of the last change, if that is below `index`. A mirror
 	// that has this change is as new as the response.
 	ChangedIndex uint64 `protobuf:"varint,95,opt,name=changed_index,json=changedIndex,proto3" json:"changed_index,omitempty"`
+	// For a door in another cluster: the records of migrations and former backends among the children
+	// that the result counts.
+	Records []string `protobuf:"bytes,110,rep,name=records,proto3" json:"records,omitempty"`
 	// For Ping: see `Welcome.identities_after`.
 	IdentitiesAfter uint64 `protobuf:"varint,97,opt,name=identities_after,json=identitiesAfter,proto3" json:"identities_after,omitempty"`
 	// The result, depending on the operation.
@@ -3546,6 +3549,13 @@ func (x *Response) GetChangedIndex() uint64 {
 		return x.ChangedIndex
 	}
 	return 0
+}
+
+func (x *Response) GetRecords() []string {
+	if x != nil {
+		return x.Records
+	}
+	return nil
 }
 
 func (x *Response) GetIdentitiesAfter() uint64 {
@@ -4702,7 +4712,9 @@ type CountResult struct {
 	// or a session.
 	Bound uint64 `protobuf:"varint,2,opt,name=bound,proto3" json:"bound,omitempty"`
 	// Whether `bound` was counted.
-	HasBound      bool `protobuf:"varint,3,opt,name=has_bound,json=hasBound,proto3" json:"has_bound,omitempty"`
+	HasBound bool `protobuf:"varint,3,opt,name=has_bound,json=hasBound,proto3" json:"has_bound,omitempty"`
+	// How many of the counted znodes are records of migrations or former backends.
+	Records       uint64 `protobuf:"varint,4,opt,name=records,proto3" json:"records,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4756,6 +4768,13 @@ func (x *CountResult) GetHasBound() bool {
 		return x.HasBound
 	}
 	return false
+}
+
+func (x *CountResult) GetRecords() uint64 {
+	if x != nil {
+		return x.Records
+	}
+	return 0
 }
 
 // Result of Exists.
@@ -6274,7 +6293,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"attachment\x18^ \x01(\x04R\n" +
 	"attachment\x12#\n" +
 	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12)\n" +
-	"\x10identities_after\x18a \x01(\x04R\x0fidentitiesAfter\"\xe3\t\n" +
+	"\x10identities_after\x18a \x01(\x04R\x0fidentitiesAfter\"\xfd\t\n" +
 	"\bResponse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x12.meridian.v1.ErrorR\x05error\x12\x14\n" +
@@ -6288,7 +6307,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04acks\x18< \x01(\rR\x04acks\x12\x14\n" +
 	"\x05state\x18= \x01(\fR\x05state\x12\x14\n" +
 	"\x05fence\x18P \x01(\x04R\x05fence\x12#\n" +
-	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12)\n" +
+	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12\x18\n" +
+	"\arecords\x18n \x03(\tR\arecords\x12)\n" +
 	"\x10identities_after\x18a \x01(\x04R\x0fidentitiesAfter\x12'\n" +
 	"\x04node\x18\n" +
 	" \x01(\v2\x11.meridian.v1.NodeH\x00R\x04node\x123\n" +
@@ -6380,11 +6400,12 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"used_index\x18\x05 \x01(\x04R\tusedIndex\"#\n" +
 	"\vPathsResult\x12\x14\n" +
-	"\x05paths\x18\x01 \x03(\tR\x05paths\"V\n" +
+	"\x05paths\x18\x01 \x03(\tR\x05paths\"p\n" +
 	"\vCountResult\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\x04R\x05count\x12\x14\n" +
 	"\x05bound\x18\x02 \x01(\x04R\x05bound\x12\x1b\n" +
-	"\thas_bound\x18\x03 \x01(\bR\bhasBound\"5\n" +
+	"\thas_bound\x18\x03 \x01(\bR\bhasBound\x12\x18\n" +
+	"\arecords\x18\x04 \x01(\x04R\arecords\"5\n" +
 	"\fExistsResult\x12%\n" +
 	"\x04stat\x18\x01 \x01(\v2\x11.meridian.v1.StatR\x04stat\"\x90\x01\n" +
 	"\x0eChildrenResult\x12-\n" +

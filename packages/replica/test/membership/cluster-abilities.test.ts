@@ -148,3 +148,21 @@ test("a member does not run on a cluster that a later release has finalized", as
   group.crash(place.node, 1);
   await expect(group.boot(place.node)).rejects.toMatchObject({ code: "LATER_FORMAT" });
 });
+
+test("a migration's record takes a sequence number until the upgrade is finalized", async () => {
+  const { scene, group, leader, upgrade } = await foundedEarlier("us-west-3");
+  const client = new SessionClient(scene, "client", 1, 120_000);
+  await client.open(leader.place.node);
+  const numberAfterRecord = async (target: string): Promise<number> => {
+    const data = Buffer.from('{"format":1,"source":"zookeeper://old"}');
+    const pending = client.write({ create: { path: `${target}/%migration`, data, parents: true } });
+    await scene.until("an answer", () => pending.response !== undefined);
+    return leader.tree.nextSequence(target);
+  };
+  expect(await numberAfterRecord("/regions/us-west/before")).toBe(1);
+  upgrade.isLate = false;
+  await scene.run(5_000);
+  await finalize(scene, group);
+  await scene.until("nothing waits", () => lackingAt(group).every((size) => size === 0));
+  expect(await numberAfterRecord("/regions/us-west/after")).toBe(0);
+});

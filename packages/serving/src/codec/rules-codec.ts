@@ -12,7 +12,13 @@ import type { ICommand } from "@meridian/wire";
 /** The marks that an entry carries only if its outcome depends on that rule. */
 type Marks = Pick<
   ICommand,
-  "large" | "tracksParents" | "parsesIpv6" | "boundsSums" | "guardsAncestors" | "dropsInSteps"
+  | "large"
+  | "tracksParents"
+  | "parsesIpv6"
+  | "boundsSums"
+  | "guardsAncestors"
+  | "dropsInSteps"
+  | "hidesRecords"
 >;
 
 /**
@@ -27,8 +33,10 @@ export function marksOf(command: Command): Marks | undefined {
   const boundsSums = !command.hasUnboundedSums && hasDifferences(operation);
   const guardsAncestors = !command.hasUnguardedAncestors && makesAncestors(operation);
   const dropsInSteps = writesZones(operation);
-  return large || tracksParents || parsesIpv6 || boundsSums || guardsAncestors || dropsInSteps
-    ? { large, tracksParents, parsesIpv6, boundsSums, guardsAncestors, dropsInSteps }
+  const hidesRecords = command.hidesRecords === true;
+  const isMarked = large || tracksParents || parsesIpv6 || boundsSums || guardsAncestors;
+  return isMarked || dropsInSteps || hidesRecords
+    ? { large, tracksParents, parsesIpv6, boundsSums, guardsAncestors, dropsInSteps, hidesRecords }
     : undefined;
 }
 
@@ -45,6 +53,7 @@ export function rulesOf(entry: ICommand, operation: Operation): EntryRules | und
   if (entry.dropsInSteps) rules = { ...rules, dropsInSteps: true };
   if (entry.copiesCounters) rules = { ...rules, copiesCounters: true };
   if (entry.parsesIpv6) rules = { ...rules, parsesIpv6: true };
+  if (entry.hidesRecords) rules = { ...rules, hidesRecords: true };
   return rules;
 }
 

@@ -43,7 +43,7 @@ function readCount(tree: Tree, path: string, withBound: boolean): Encodable<IRes
   const gap = gapsBelow(tree.holding, path)[0]?.prefix ?? withheldBelow(tree, path);
   if (gap === undefined) {
     const bound = withBound ? tree.countBound(path) : undefined;
-    return { count: { count: tree.countBelow(path) ?? 0, bound, hasBound: withBound } };
+    return { count: { ...tree.countWithRecords(path), bound, hasBound: withBound } };
   }
   const message = `${tree.cluster} does not store ${gap}: count each zone separately`;
   return { error: encodeRefusal({ code: "UNSUPPORTED", message }) };

@@ -31,6 +31,7 @@ import { ReaderProgress } from "../streams/stuck.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { Progress } from "../watches/watch-origins.ts";
 import { InputTimes } from "./input-times.ts";
+import { withRecords } from "./move-records.ts";
 import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
@@ -571,8 +572,17 @@ export class SessionStream
       return this.#stream.send({ responses: [{ ...response, id }] });
     }
     const told = response.id === id ? response : { ...response, id };
-    this.#packer.respond(this.#withChange(told), rest);
+    if (this.#hello?.visitor === undefined) this.#packer.respond(told, rest);
+    else this.#respondToDoor(call.request, told, rest);
     this.flushSoon();
+  }
+
+  /** A door in another cluster learns what its own node cannot tell it. */
+  #respondToDoor(request: IRequest, response: Encodable<IResponse>, rest?: LaterParts): void {
+    const noted = withRecords(this.#host.member.tree, request, response);
+    const { records } = noted;
+    const parts = rest && records ? Iterator.from(rest).map((it) => ({ ...it, records })) : rest;
+    this.#packer.respond(this.#withChange(noted), parts);
   }
 
   /** Responds once the writes that the response reveals have settled. */

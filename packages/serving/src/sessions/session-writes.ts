@@ -24,6 +24,7 @@ import { withoutDenial } from "../writes/provisional-denial.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
+import { meetsRecords } from "./move-records.ts";
 import { MovedWrites } from "./moved-writes.ts";
 import type { SessionOrder } from "./session-order.ts";
 import { layouts } from "../codec/layout-codec.ts";
@@ -42,6 +43,7 @@ export interface WritingNode {
 export interface WritingStream {
   readonly session: number;
   readonly attachment: number;
+  readonly isDoor: boolean;
   /** Who is charged for the writes. */
   readonly client: FlowOwner;
 }
@@ -188,11 +190,17 @@ export class SessionWrites {
       identities: caller.identities,
       identity: request.identity,
       layout: layouts[request.layout],
+      hidesRecords: operation.kind !== "set" && this.#hidesRecords(operation),
       operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
     const ordinal = this.#order.begin();
     if (this.#gate.concerns(command)) this.#offer(call, command, ordinal, isNew);
     else this.#submit(call, command, ordinal);
+  }
+
+  #hidesRecords(operation: Operation): boolean {
+    const { tree, lacking } = this.#node.member;
+    return meetsRecords(tree, operation, this.#stream.isDoor) && !lacking?.has("safe-defaults");
   }
 
   /**

@@ -38,4 +38,9 @@ export interface EntryRules {
    * by its text. New entries have it.
    */
   readonly parsesIpv6?: boolean;
+  /**
+   * The record of a migration from ZooKeeper takes no sequence number of its target, and a delete
+   * takes records along if they are the znode's only children. New entries that need it have it.
+   */
+  readonly hidesRecords?: boolean;
 }

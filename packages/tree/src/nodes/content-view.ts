@@ -11,7 +11,8 @@ import type { QuotaUsage } from "../quotas/quota-meter.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
 import type { AccessList } from "./access-list.ts";
-import { countBelow, countBound } from "./subtree-walk.ts";
+import { isMoveRecord, recordsOf } from "../authority/move-records.ts";
+import { countBelow, countBound, visitBelow } from "./subtree-walk.ts";
 import type { Stat } from "./stat.ts";
 import { damagedData } from "./data-checksum.ts";
 import { readStored } from "./stored-value.ts";
@@ -118,6 +119,24 @@ export class ContentView {
   countBelow(path: string): number | undefined {
     const node = this.#state.nodes.get(path);
     return node && countBelow(node);
+  }
+
+  /** The paths of the records of migrations and former backends among a znode's children. */
+  recordsBelow(path: string): readonly string[] {
+    return recordsOf(this.#state.nodes.get(path)).map((record) => record.path);
+  }
+
+  /** Like `countBelow`, with the number of such records among the descendants. */
+  countWithRecords(path: string): { readonly count: number; readonly records: number } {
+    const counts = { count: 0, records: 0 };
+    const node = this.#state.nodes.get(path);
+    if (node === undefined) return counts;
+    visitBelow(node, (each) => {
+      counts.count += 1;
+      if (isMoveRecord(each)) counts.records += 1;
+      return true;
+    });
+    return counts;
   }
 
   /** See `countBound`. */

@@ -29,6 +29,7 @@ import { recordAt, refusalFor } from "../records/records.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
 import { storesPath } from "../stores/store-table.ts";
+import { isZookeeperRecord, recordsOf } from "../authority/move-records.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
 
@@ -65,6 +66,7 @@ type Issuer = Pick<
   | "hasUnboundedSums"
   | "hasUnguardedAncestors"
   | "parsesIpv6"
+  | "hidesRecords"
 >;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */
@@ -99,7 +101,7 @@ export function writeNode(
   if (denied !== undefined) return denied;
   if (kind === "check") return { path, stat: node.stat() };
   const shared = ownership.cluster === undefined ? ownership.zone : undefined;
-  if (kind === "delete") return remove(state, draft, node, shared);
+  if (kind === "delete") return remove(state, draft, issuer, node, shared);
   if (kind === "set-acl") return setAccess(draft, node, operation.acl, shared);
   return set(state, draft, issuer, node, operation, shared);
 }
@@ -283,7 +285,26 @@ function create(
   if (mode.startsWith("ephemeral")) node.owner = owner;
   node.acl = operation.acl;
   startNumbers(node, operation);
-  return insert(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
+  const add = issuer.hidesRecords === true ? insertRecord : insert;
+  return add(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
+}
+
+/** Adds a migration's record as a blank node, which its parent does not count, and then sets it. */
+function insertRecord(
+  state: State,
+  draft: Draft,
+  parent: Znode,
+  node: Znode,
+  shared: Zone | undefined,
+): Failure | undefined {
+  const isRecord = shared === undefined && node.isPlain && isZookeeperRecord(node);
+  if (!isRecord) return insert(state, draft, parent, node, shared);
+  const refusal = refuseInsert(state, parent, node);
+  if (refusal !== undefined) return refusal;
+  const blank = Znode.blank(node.path);
+  draft.create(blank);
+  draft.set(blank, node.data, draft.timeMs);
+  return undefined;
 }
 
 function startNumbers(node: Znode, { sequenceStart, versionStart }: Create): void {
@@ -312,6 +333,14 @@ function insert(
   node: Znode,
   shared: Zone | undefined,
 ): Failure | undefined {
+  const refusal = refuseInsert(state, parent, node);
+  if (refusal !== undefined) return refusal;
+  if (shared !== undefined) state.eventual.stampNew(node, draft, shared);
+  draft.create(node);
+  return undefined;
+}
+
+function refuseInsert(state: State, parent: Znode, node: Znode): Failure | undefined {
   if (state.nodes.get(node.path) !== undefined) {
     return { code: "NODE_EXISTS", message: `${quote(node.path)} already exists` };
   }
@@ -324,13 +353,7 @@ function insert(
     return { code: "TOO_LARGE", message };
   }
   const { quotas } = state.nodes;
-  const refusal = quotas.isEmpty
-    ? undefined
-    : quotas.refuseNode(node.path, parent, node.dataLength);
-  if (refusal !== undefined) return refusal;
-  if (shared !== undefined) state.eventual.stampNew(node, draft, shared);
-  draft.create(node);
-  return undefined;
+  return quotas.isEmpty ? undefined : quotas.refuseNode(node.path, parent, node.dataLength);
 }
 
 /** Finds the parent of a path. If `parents` is set, creates it and its missing ancestors. */
@@ -547,6 +570,7 @@ function refuseValue(
 function remove(
   state: State,
   draft: Draft,
+  { hidesRecords = false }: Issuer,
   node: Znode,
   shared: Zone | undefined,
 ): Written | Failure {
@@ -556,7 +580,11 @@ function remove(
     return { code: "BAD_ARGUMENTS", message };
   }
   if (numChildren > 0) {
-    return { code: "NOT_EMPTY", message: `${quote(path)} has ${numChildren} children` };
+    const records = hidesRecords && shared === undefined ? recordsOf(node) : [];
+    const leaves = records.filter((it) => it.numChildren === 0 && !state.fixed.has(it.path));
+    if (leaves.length < numChildren)
+      return { code: "NOT_EMPTY", message: `${quote(path)} has ${numChildren} children` };
+    for (const record of leaves) draft.delete(record);
   }
   if (shared !== undefined) state.eventual.deleteLocal(node, draft, shared);
   else draft.delete(node);

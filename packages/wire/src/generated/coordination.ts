@@ -3126,6 +3126,11 @@ export interface IResponse {
    * that has this change is as new as the response.
    */
   readonly changedIndex: number;
+  /**
+   * For a door in another cluster: the records of migrations and former backends among the children
+   * that the result counts.
+   */
+  readonly records: readonly string[];
   /** For Ping: see `Welcome.identities_after`. */
   readonly identitiesAfter: number;
   /**
@@ -3207,6 +3212,10 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
   if (m.changedIndex !== undefined && m.changedIndex !== 0) {
     w.uint64(760, m.changedIndex);
   }
+  if (m.records !== undefined)
+    for (const item of m.records) {
+      w.string(882, item);
+    }
   if (m.identitiesAfter !== undefined && m.identitiesAfter !== 0) {
     w.uint64(776, m.identitiesAfter);
   }
@@ -3302,6 +3311,7 @@ export function readResponse(r: Reader): IResponse {
   let stateValue: Uint8Array = EMPTY;
   let fenceValue = 0;
   let changedIndexValue = 0;
+  const recordsValue: string[] = [];
   let identitiesAfterValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -3341,6 +3351,9 @@ export function readResponse(r: Reader): IResponse {
         break;
       case 760:
         changedIndexValue = readUint64(r);
+        break;
+      case 882:
+        recordsValue.push(readString(r));
         break;
       case 776:
         identitiesAfterValue = readUint64(r);
@@ -3423,6 +3436,7 @@ export function readResponse(r: Reader): IResponse {
       state: stateValue,
       fence: fenceValue,
       changedIndex: changedIndexValue,
+      records: recordsValue,
       identitiesAfter: identitiesAfterValue,
       node: resultIs === 10 ? (result as INode) : undefined,
       exists: resultIs === 11 ? (result as IExistsResult) : undefined,
@@ -3442,6 +3456,7 @@ export function readResponse(r: Reader): IResponse {
     state: stateValue,
     fence: fenceValue,
     changedIndex: changedIndexValue,
+    records: recordsValue,
     identitiesAfter: identitiesAfterValue,
     node: resultIs === 10 ? (result as INode) : undefined,
     exists: resultIs === 11 ? (result as IExistsResult) : undefined,
@@ -4268,6 +4283,8 @@ export interface ICountResult {
   readonly bound: number;
   /** Whether `bound` was counted. */
   readonly hasBound: boolean;
+  /** How many of the counted znodes are records of migrations or former backends. */
+  readonly records: number;
 }
 /** Codec of CountResult. */
 export const CountResult: Codec<ICountResult> = codec(
@@ -4286,12 +4303,16 @@ export function writeCountResult(m: Encodable<ICountResult>, w: Writer): void {
   if (m.hasBound !== undefined && m.hasBound !== false) {
     w.bool(24, m.hasBound);
   }
+  if (m.records !== undefined && m.records !== 0) {
+    w.uint64(32, m.records);
+  }
 }
 
 export function readCountResult(r: Reader): ICountResult {
   let countValue = 0;
   let boundValue = 0;
   let hasBoundValue = false;
+  let recordsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4304,11 +4325,14 @@ export function readCountResult(r: Reader): ICountResult {
       case 24:
         hasBoundValue = r.uint32() !== 0;
         break;
+      case 32:
+        recordsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { count: countValue, bound: boundValue, hasBound: hasBoundValue };
+  return { count: countValue, bound: boundValue, hasBound: hasBoundValue, records: recordsValue };
 }
 
 /** Result of Exists. */

@@ -149,6 +149,7 @@ export function fillResponse(m: Encodable<IResponse>): IResponse {
     state: m.state?.length ? m.state : EMPTY,
     fence: m.fence === undefined ? 0 : integerWithin(m.fence, 0, Infinity),
     changedIndex: m.changedIndex === undefined ? 0 : integerWithin(m.changedIndex, 0, Infinity),
+    records: m.records?.slice() ?? [],
     identitiesAfter:
       m.identitiesAfter === undefined ? 0 : integerWithin(m.identitiesAfter, 0, Infinity),
     node: m.node && fillNode(m.node),
@@ -386,6 +387,7 @@ function fillCountResult(m: Encodable<ICountResult>): ICountResult {
     count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity),
     bound: m.bound === undefined ? 0 : integerWithin(m.bound, 0, Infinity),
     hasBound: m.hasBound ?? false,
+    records: m.records === undefined ? 0 : integerWithin(m.records, 0, Infinity),
   };
 }
 

@@ -340,6 +340,11 @@ export interface ICommand {
   readonly copiesCounters: boolean;
   /** A create with `parents` needs the permission to create below its nearest existing ancestor. */
   readonly guardsAncestors: boolean;
+  /**
+   * The record of a migration from ZooKeeper takes no sequence number of its target, and a delete
+   * takes a znode's records along. Needs the ability `safe-defaults`.
+   */
+  readonly hidesRecords: boolean;
   /** The write has no effect if its zone has another layout. */
   readonly layout: number;
   /** Creates a node. */
@@ -463,6 +468,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.guardsAncestors !== undefined && m.guardsAncestors !== false) {
     w.bool(1208, m.guardsAncestors);
+  }
+  if (m.hidesRecords !== undefined && m.hidesRecords !== false) {
+    w.bool(1360, m.hidesRecords);
   }
   if (m.layout !== undefined && m.layout !== 0) {
     w.uint32(1224, m.layout);
@@ -630,6 +638,7 @@ export function readCommand(r: Reader): ICommand {
   let parsesIpv6Value = false;
   let copiesCountersValue = false;
   let guardsAncestorsValue = false;
+  let hidesRecordsValue = false;
   let layoutValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -687,6 +696,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 1208:
         guardsAncestorsValue = r.uint32() !== 0;
+        break;
+      case 1360:
+        hidesRecordsValue = r.uint32() !== 0;
         break;
       case 1224:
         layoutValue = r.uint32();
@@ -827,6 +839,7 @@ export function readCommand(r: Reader): ICommand {
       parsesIpv6: parsesIpv6Value,
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
+      hidesRecords: hidesRecordsValue,
       layout: layoutValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
@@ -850,6 +863,7 @@ export function readCommand(r: Reader): ICommand {
       parsesIpv6: parsesIpv6Value,
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
+      hidesRecords: hidesRecordsValue,
       layout: layoutValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
@@ -886,6 +900,7 @@ export function readCommand(r: Reader): ICommand {
     parsesIpv6: parsesIpv6Value,
     copiesCounters: copiesCountersValue,
     guardsAncestors: guardsAncestorsValue,
+    hidesRecords: hidesRecordsValue,
     layout: layoutValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,

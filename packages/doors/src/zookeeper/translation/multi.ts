@@ -32,8 +32,6 @@ import {
 } from "./plan.ts";
 import { replyData } from "./read.ts";
 import {
-  deletionsOf,
-  failureAmong,
   readContainer,
   readCreate,
   readCreateTtl,
@@ -47,8 +45,6 @@ interface Part {
   readonly type: number;
   /** The operation, or ZooKeeper's error code if the door decides it: 0 if it has passed. */
   readonly operation: Encodable<IMultiOperation> | number;
-  /** For a delete: the hidden records that go with the znode. */
-  readonly records?: readonly string[];
   readonly reply: (node: INode | undefined) => Reply;
 }
 
@@ -66,7 +62,6 @@ const lastPart = { type: opcode.error, isLast: true, error: -1 };
 /** Translates `multi`, which applies all of its operations or none. */
 export function multi(from: JuteReader, translator: Translator): Plan {
   const parts: Part[] = [];
-  const deleted = new Set<string>();
   let entries = 0;
   for (let header = partHeader.read(from); !header.isLast; header = partHeader.read(from)) {
     const part = readPart(header.type, from, translator);
@@ -76,14 +71,14 @@ export function multi(from: JuteReader, translator: Translator): Plan {
     if (part === undefined || entries > entriesMax) {
       return answered({ error: errorCode.marshallingError });
     }
-    parts.push(withRecords(part, translator, deleted));
+    parts.push(part);
   }
   const wrong = parts.findIndex(
     ({ operation }) => typeof operation === "number" && operation !== 0,
   );
   if (wrong !== -1) return answered(failedAt(parts, wrong, Number(parts[wrong]?.operation)));
-  const operations = parts.flatMap(({ operation, records }) =>
-    typeof operation === "number" ? [] : records ? [...deletionsOf(records), operation] : operation,
+  const operations = parts.flatMap(({ operation }) =>
+    typeof operation === "number" ? [] : operation,
   );
   if (operations.length === 0) {
     return answered(replyAll(parts.map(({ type }) => ({ type, reply: { error: 0 } }))));
@@ -93,15 +88,6 @@ export function multi(from: JuteReader, translator: Translator): Plan {
     heldBytes: parts.length * operationBytes + entries * readBytes,
     reply: ([answer]) => replyMulti(parts, answer),
   };
-}
-
-/** Adds its hidden records to a delete, except those that earlier parts have `deleted`. */
-function withRecords(part: Part, { recordsBelow }: Translator, deleted: Set<string>): Part {
-  const path = typeof part.operation === "number" ? undefined : part.operation.delete?.path;
-  if (path === undefined) return part;
-  const records = recordsBelow(path).filter((it) => !deleted.has(it));
-  for (const gone of [path, ...records]) deleted.add(gone);
-  return records.length === 0 ? part : { ...part, records };
 }
 
 /** Translates `multiRead`: several reads of the same state, each with its own result. */
@@ -176,11 +162,7 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
 
 function replyMulti(parts: readonly Part[], answer: IResponse | undefined): Reply {
   const given = (answer?.multi?.parts ?? []).values();
-  const results = parts.map(({ operation, records }) => {
-    const failure = records && failureAmong(records.map(() => given.next().value));
-    const own = operation === 0 ? undefined : given.next().value;
-    return failure ?? own;
-  });
+  const results = parts.map(({ operation }) => (operation === 0 ? undefined : given.next().value));
   const failed = results.findIndex((result) => result?.outcome === MultiOutcome.FAILED);
   if (failed !== -1) {
     const code = errorCodeOf(results[failed]?.code ?? 0) ?? codeOf(answer);

@@ -54,8 +54,6 @@ export interface Plan {
 export interface Translator {
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
-  /** See `HiddenRecords.below`. */
-  readonly recordsBelow: (path: string) => readonly string[];
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
   /** See `PlatformView.arrivalOf`. */

@@ -1,13 +1,10 @@
 import {
   CreateMode,
   type Encodable,
-  errorCodeNumber,
   type ICreate,
   type IDelete,
-  type IMultiOperation,
   type INode,
   type ISetData,
-  MultiOutcome,
 } from "@meridian/wire";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
@@ -32,7 +29,6 @@ import {
   type Reply,
   statOf,
   type Translator,
-  Unanswerable,
 } from "./plan.ts";
 
 /** ZooKeeper's `CreateMode` values, indexed by flag. */
@@ -94,33 +90,13 @@ export function setData(from: JuteReader, translator: Translator): Plan {
 export function remove(from: JuteReader, translator: Translator): Plan {
   const removal = readDelete(from, translator);
   if (typeof removal === "number") return answered({ error: removal });
-  const records = translator.recordsBelow(removal.path ?? "");
-  const operations = records.length > 0 && [...deletionsOf(records), { delete: removal }];
   return {
-    requests: [operations ? { multi: { operations } } : { delete: removal }],
+    requests: [{ delete: removal }],
     reply: ([answer]) => {
-      if (operations) failureAmong(answer?.multi?.parts.slice(0, -1) ?? []);
       const error = codeOfNode(answer);
       return error === 0 ? done(nothing, {}) : { error };
     },
   };
-}
-
-/** The operations that delete hidden records ahead of their parent. */
-export function deletionsOf(records: readonly string[]): Encodable<IMultiOperation>[] {
-  return records.map((path) => ({ delete: { path, version: -1 } }));
-}
-
-/**
- * The first result of `deletionsOf` that has failed, if any.
- * @throws {Unanswerable} if a record was gone already, which says nothing about its parent.
- */
-export function failureAmong<Result extends { readonly outcome: number; readonly code: number }>(
-  results: readonly (Result | undefined)[],
-): Result | undefined {
-  const failed = results.find((it) => it?.outcome === MultiOutcome.FAILED);
-  if (failed?.code !== errorCodeNumber("NO_NODE")) return failed;
-  throw new Unanswerable("a migration's record was deleted during the deletion of its parent");
 }
 
 /** Decodes the arguments of `setData`, or returns ZooKeeper's error code if they are invalid. */

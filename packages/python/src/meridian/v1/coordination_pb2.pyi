@@ -618,7 +618,7 @@ class Welcome(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., cluster: _Optional[str] = ..., incarnation: _Optional[int] = ..., region: _Optional[str] = ..., node: _Optional[str] = ..., tier: _Optional[_Union[_common_pb2.Tier, str]] = ..., leader: _Optional[str] = ..., applied_sequence: _Optional[int] = ..., zones_version: _Optional[int] = ..., has_whole_reads: _Optional[bool] = ..., index: _Optional[int] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., jumps: _Optional[_Iterable[_Union[_common_pb2.Jump, _Mapping]]] = ..., attachment: _Optional[int] = ..., changed_index: _Optional[int] = ..., identities_after: _Optional[int] = ...) -> None: ...
 
 class Response(_message.Message):
-    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "identities_after", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform", "zone_leases")
+    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "records", "identities_after", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform", "zone_leases")
     ID_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
@@ -631,6 +631,7 @@ class Response(_message.Message):
     STATE_FIELD_NUMBER: _ClassVar[int]
     FENCE_FIELD_NUMBER: _ClassVar[int]
     CHANGED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    RECORDS_FIELD_NUMBER: _ClassVar[int]
     IDENTITIES_AFTER_FIELD_NUMBER: _ClassVar[int]
     NODE_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
@@ -659,6 +660,7 @@ class Response(_message.Message):
     state: bytes
     fence: int
     changed_index: int
+    records: _containers.RepeatedScalarFieldContainer[str]
     identities_after: int
     node: _common_pb2.Node
     exists: ExistsResult
@@ -675,7 +677,7 @@ class Response(_message.Message):
     branches: Branches
     platform: PlatformResult
     zone_leases: ZoneLeases
-    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., identities_after: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ..., zone_leases: _Optional[_Union[ZoneLeases, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., records: _Optional[_Iterable[str]] = ..., identities_after: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ..., zone_leases: _Optional[_Union[ZoneLeases, _Mapping]] = ...) -> None: ...
 
 class ReadResults(_message.Message):
     __slots__ = ("parts", "more")
@@ -828,14 +830,16 @@ class PathsResult(_message.Message):
     def __init__(self, paths: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class CountResult(_message.Message):
-    __slots__ = ("count", "bound", "has_bound")
+    __slots__ = ("count", "bound", "has_bound", "records")
     COUNT_FIELD_NUMBER: _ClassVar[int]
     BOUND_FIELD_NUMBER: _ClassVar[int]
     HAS_BOUND_FIELD_NUMBER: _ClassVar[int]
+    RECORDS_FIELD_NUMBER: _ClassVar[int]
     count: int
     bound: int
     has_bound: bool
-    def __init__(self, count: _Optional[int] = ..., bound: _Optional[int] = ..., has_bound: _Optional[bool] = ...) -> None: ...
+    records: int
+    def __init__(self, count: _Optional[int] = ..., bound: _Optional[int] = ..., has_bound: _Optional[bool] = ..., records: _Optional[int] = ...) -> None: ...
 
 class ExistsResult(_message.Message):
     __slots__ = ("stat",)

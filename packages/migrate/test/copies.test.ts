@@ -1,4 +1,4 @@
-/** What an import or a migration refuses unless a flag accepts it. */
+/** What an import or a migration keeps, and what it refuses unless a flag accepts it. */
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceEvent, SourceNode } from "@meridian/connectors";
 import { parseSource } from "@meridian/connectors/address";
@@ -7,6 +7,7 @@ import { expect, test, vi } from "vitest";
 import { compare } from "../src/comparison.ts";
 import { Cutover, type CutoverOptions } from "../src/cutover.ts";
 import { type CopyOptions, importSnapshot } from "../src/import.ts";
+import type { Mirror } from "../src/mirror.ts";
 import { followSource, type Move } from "../src/move.ts";
 import { region } from "./support/region.ts";
 
@@ -15,6 +16,7 @@ const address = "zookeeper://old:2181/app";
 const place = { address, source: parseSource(address), to };
 const { signal } = new AbortController();
 const ignore = (): void => {};
+const reports = { onOmissions: ignore, onKept: ignore, onStrays: ignore, onAway: ignore };
 const secret = { access: [{ scheme: "digest", id: "ann:hash", permissions: 31 }] };
 
 const nodeAt = (path: string, text: string, more: Partial<SourceNode> = {}): SourceNode => {
@@ -25,8 +27,8 @@ const whole = (nodes: readonly SourceNode[], more: Partial<Snapshot> = {}): Snap
 };
 
 function importOf(meridian: Meridian, snapshot: Snapshot, flags: Partial<CopyOptions> = {}) {
-  const reports = { onRead: ignore, onWritten: ignore, onPassed: ignore, onLoss: ignore };
-  const options = { ...reports, onOmissions: ignore, onUnchecked: ignore, ...flags };
+  const progress = { onRead: ignore, onWritten: ignore, onPassed: ignore, onLoss: ignore };
+  const options = { ...progress, onOmissions: ignore, onUnchecked: ignore, ...flags };
   return importSnapshot(meridian, place, snapshot, options);
 }
 
@@ -41,7 +43,6 @@ function moveOf(events: readonly SourceEvent[], flags: Partial<Move> = {}): Move
 
 /** Follows a source until it is current. */
 function follow(meridian: Meridian, move: Move): Promise<void> {
-  const reports = { onOmissions: ignore, onKept: ignore, onStrays: ignore, onAway: ignore };
   const onApplied = ({ kind }: SourceEvent): boolean => kind === "current";
   return followSource(meridian, move, { ...reports, onApplied }, signal);
 }
@@ -155,4 +156,14 @@ test("a cutover that may not raise revisions changes nothing", async () => {
   const cutover = new Cutover(meridian, move, options as unknown as CutoverOptions);
   await expect(settled(cutover.run())).rejects.toThrow("needs the role admin");
   expect((await settled(meridian.exists(to))).exists).toBe(false);
+});
+
+test.for([1, 2, 9])("a target with one child goes on at the source's number %i", async (next) => {
+  const { meridian, settled } = await region();
+  const nodes = [nodeAt("", "", { nextSequence: next }), ...plain];
+  const onApplied = (_: SourceEvent, mirror: Mirror) => mirror.raiseNumbers(100);
+  const move = moveOf([{ kind: "whole", nodes }]);
+  await settled(followSource(meridian, move, { ...reports, onApplied }, signal));
+  const { path } = await settled(meridian.create(`${to}/n-`, "", { sequential: true }));
+  expect(Number(path.slice(-10))).toBe(next);
 });
