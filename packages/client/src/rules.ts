@@ -36,6 +36,8 @@ export {
   writeClusters,
 } from "@meridian/routing";
 export { passedOn, worse } from "./routing/route-errors.ts";
+export { holdsValue, isPart, isUnset, partsSampled } from "@meridian/zones";
+export { misplaced } from "./recipes/shared-values/stored-layout.ts";
 export { kazooMark, LockQueue, zoneOf, type ZonePolicy } from "@meridian/zones";
 export { Repeats } from "./watch/repeats.ts";
 export { tokenOf } from "@meridian/wire";

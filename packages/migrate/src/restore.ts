@@ -6,6 +6,7 @@ import { forEachInFlight } from "./in-flight.ts";
 import { atPresentHomes } from "./restore/homes.ts";
 import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
 import type { Unrestored } from "./restore/table.ts";
+import { keepingRootsUnset } from "./restore/unset-roots.ts";
 import { restoreZones } from "./restore/zones.ts";
 
 export {
@@ -75,16 +76,17 @@ export async function restoreBackup(
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
   const data = zones.nodes.filter((node) => !isBookkeeping(node));
-  const others = await withStoreQuotas(
+  const values = await keepingRootsUnset(
     meridian,
     data.filter((node) => !left.has(node.path)),
   );
+  const others = await withStoreQuotas(meridian, values.nodes);
   const rest = await restoreGuarded(meridian, others, onProgress, { gaps, roots: zones.roots });
   return {
     ...rest,
     changed: zones.changed + rest.changed,
     unchanged: zones.unchanged + rest.unchanged + zones.nodes.length - data.length,
-    refused: [...homes.refused, ...zones.refused, ...refused, ...rest.refused],
+    refused: [...homes.refused, ...zones.refused, ...refused, ...values.refused, ...rest.refused],
     kept,
     unrestored: [...zones.unrestored, ...homes.unrestored, ...(await keptLists(meridian, others))],
   };

@@ -42,7 +42,18 @@ export {
   regionTemplate,
   zoneOf,
 } from "./matcher.ts";
-export { isNamedAsPart, misreadings } from "./misreadings.ts";
+export {
+  holdsValue,
+  isNamedAsPart,
+  isPart,
+  isUnset,
+  markingOf,
+  misplacedValue,
+  misreadings,
+  partsSampled,
+  typeOfValue,
+  type ValueType,
+} from "./misreadings.ts";
 export { misspeltRegion } from "./misspelt-region.ts";
 export { unmatchedPath, unmatchedRegion } from "./names.ts";
 export { noSuchRegion } from "./no-such-region.ts";

@@ -121,7 +121,7 @@ function counterAt(
   node: ServingNode,
 ): ReturnType<typeof getCounter> {
   const { takesPart, tree } = node;
-  if (takesPart && tree.cluster !== "") return getCounter(call, path, tree.ownership(path).zone);
+  if (takesPart && tree.cluster !== "") return getCounter(call, path, tree);
   const { code, message } = notAdmitted(node);
   throw new MeridianError(code, message);
 }

@@ -8,6 +8,7 @@ import {
   nameOf,
   type Ownership,
   parentOf,
+  typeOfValue,
   type ZoneTable,
 } from "@meridian/zones";
 import type { Unrestored } from "./table.ts";
@@ -40,7 +41,8 @@ const namedMax = 100;
 
 /**
  * Withholds the counters, sets and maps that would read as 0 or empty, because their zone had
- * another layout in the backup. Nodes that may as well be plain stay, with a warning for each zone.
+ * another layout in the backup. Nodes that may as well be plain stay, and each such zone is named.
+ * The recipes refuse a value among them.
  */
 export function inReadableLayouts(
   nodes: readonly NodeRecord[],
@@ -78,11 +80,9 @@ export function inReadableLayouts(
 function wholeValue({ path: root, text, before }: Relaid): Value | undefined {
   const policy = conflictOf(before.zone) ?? "";
   if (policy in misreadings) return { root, type: policy, before, isCertain: true };
-  const counter = parseCounter(text);
-  if (counter) return { root, type: "counter", before, isCertain: counter.marks.length > 0 };
-  const json = parseJson(text);
-  if (typeof json !== "object" || json === null) return undefined;
-  return { root, type: Array.isArray(json) ? "set" : "map", before, isCertain: false };
+  const type = typeOfValue(text);
+  const isCertain = (parseCounter(text)?.marks.length ?? 0) > 0;
+  return type && { root, type, before, isCertain };
 }
 
 /**
@@ -117,7 +117,7 @@ function refusalsOf(hidden: readonly Value[]): Readable["refused"] {
 
 function warningOf({ before }: Value): string {
   return (
-    `a counter, set or map that is restored here reads as 0 or empty, because ` +
+    `a counter, set or map that is restored here is refused when it is used, because ` +
     `${changeOf(before)}. Plain znodes are not affected. For each such value, delete its PATH, ` +
     `run \`meridian zone put PATH ${flagsOf(before)}\`, and restore again`
   );

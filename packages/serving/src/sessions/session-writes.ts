@@ -290,6 +290,7 @@ export class SessionWrites {
     return (
       refusal ??
       this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
+      this.#node.member.tree.refuseMisplaced(operation, layouts[request.layout]) ??
       this.#refuseUnreadable(operation)
     );
   }

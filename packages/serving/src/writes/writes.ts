@@ -360,6 +360,7 @@ export class Writes {
     const { operation, client } = write;
     const unfit =
       this.check(operation, write) ??
+      this.#member.tree.refuseMisplaced(operation, write.layout) ??
       (client && this.audit?.backlog.isFull ? this.audit.refuseWrite(operation) : undefined) ??
       this.refuseGrowth(operation) ??
       this.#refuseLargeCommand(write) ??

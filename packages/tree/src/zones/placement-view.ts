@@ -1,5 +1,6 @@
 import {
   type EdgeCopies,
+  type Layout,
   type Ownership,
   type Zone,
   zonesPath,
@@ -9,11 +10,12 @@ import type { Absence } from "./absences.ts";
 import { backupCoverage, type ZoneBackup } from "../backups/backup-coverage.ts";
 import type { BackupRecord } from "../backups/backup-records.ts";
 import type { Position } from "../change.ts";
-import type { Command } from "../command.ts";
+import type { Command, Operation } from "../command.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
 import { storesPath } from "../stores/store-table.ts";
 import { type Branches, branchesOf, departedSessions, movingSessions } from "./moving-sessions.ts";
+import { type Misplaced, refuseMisplaced } from "./layout-check.ts";
 import { type ZoneFit, zoneFit } from "./zone-fit.ts";
 import type { RegionEntry } from "./region-list.ts";
 import { fenceAt } from "./fences.ts";
@@ -173,6 +175,11 @@ export class PlacementView extends ContentView {
   /** Judges this cluster's data against a proposed zone table. */
   zoneFit(table: ZoneTable): ZoneFit {
     return zoneFit(this.#state, table);
+  }
+
+  /** See `refuseMisplaced`. */
+  refuseMisplaced(operation: Operation, layout: Layout | undefined): Misplaced | undefined {
+    return layout && refuseMisplaced(this.#state, operation, layout);
   }
 
   /** The zone table and its version. */

@@ -13,6 +13,7 @@ import {
   isNamedAsPart,
   isWithin,
   layoutOf,
+  markingOf,
   misreadings,
   numbersOf,
   type Ownership,
@@ -28,6 +29,7 @@ import {
 import { pageOfNames } from "../nodes/child-names.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
+import { hasNoValue } from "./layout-check.ts";
 
 /** A node that conflicts with a proposed zone table. */
 export interface ZoneViolation {
@@ -174,7 +176,7 @@ export function isHandedOver({ path }: Znode, to: string | undefined): boolean {
 
 function reasonOf(
   state: State,
-  { condition, before, after, writers }: ChangedRange,
+  { path, condition, before, after, writers }: ChangedRange,
   node: Znode,
 ): string | undefined {
   switch (condition) {
@@ -191,7 +193,9 @@ function reasonOf(
       return (
         unfitData(after.zone.conflict, node.data) ??
         misreadingOf(before, node) ??
-        (layoutOf(before.zone) === "spread" ? hiddenPart(state, after, node) : undefined)
+        (layoutOf(before.zone) === "spread" && node.path !== path
+          ? hiddenPart(state, after, node)
+          : undefined)
       );
   }
 }
@@ -206,14 +210,27 @@ function misreadingOf({ cluster, zone }: Ownership, node: Znode): string | undef
 }
 
 /**
- * Why a child of a spread counter or set must not stay: the new policy's readers look only at its
- * parent.
+ * Why a child of a spread counter, set or map must not stay: the new policy's readers look only at
+ * its parent.
  */
 function hiddenPart({ regions }: State, { zone }: Ownership, node: Znode): string | undefined {
   const { conflict } = zone;
   if (node.dataLength === 0 || !typedPolicies.has(conflict)) return undefined;
+  if (conflict === "map") return hiddenField(node);
   const part = { path: node.path, text: utf8Text(node.data) };
   if (!isNamedAsPart(conflict, part, regions)) return undefined;
   const whole = `the ${conflict} at ${parentOf(node.path)}`;
   return `${whole} would lose it under the policy ${conflict}: delete it, or keep this policy`;
+}
+
+/** A field looks like any JSON document, so only a value in its parent shows that it is none. */
+function hiddenField(node: Znode): string | undefined {
+  const { parent } = node;
+  // The parent of documents is none itself, or each of its ancestors would need a value too.
+  const isBareParent = node.numChildren > 0 && utf8Text(node.data) === "{}";
+  if (parent === undefined || isBareParent || !hasNoValue(parent)) return undefined;
+  return (
+    `a replicated map at ${parent.path} would lose it under the policy map: delete it, or keep ` +
+    `this policy. If it is a document of its own, run ${markingOf("map", parent.path)}`
+  );
 }

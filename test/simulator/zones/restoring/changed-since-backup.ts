@@ -20,7 +20,7 @@ export async function changedSinceBackup(
   now: object,
   fill: (client: Meridian) => Promise<void>,
 ) {
-  const { client, done, run } = await staged(then);
+  const { stage, client, done, run } = await staged(then);
   const saved = async (path: string): Promise<NodeRecord> => {
     return { path, data: btoa((await done(client.get(path))).text) };
   };
@@ -41,5 +41,5 @@ export async function changedSinceBackup(
     const chosen = { nodes, table: hasTable ? table : undefined, path: "/z" };
     return done(restoreBackup(client, chosen, () => {}, 1));
   };
-  return { client, done, run, restore };
+  return { stage, client, done, run, restore };
 }

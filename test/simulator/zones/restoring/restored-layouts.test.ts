@@ -42,7 +42,7 @@ test.each([
     for (const [path, text] of Object.entries(values))
       await it.create(path, text, { parents: true });
   });
-  const reason = expect.stringMatching(/reads as 0 or empty.*meridian zone put/);
+  const reason = expect.stringMatching(/is refused when it is used.*meridian zone put/);
   expect(await restore()).toMatchObject({ refused: [], unrestored: [{ path: "/z", reason }] });
   for (const [path, text] of Object.entries(values))
     expect((await done(client.get(path))).text).toBe(text);

@@ -5,6 +5,7 @@ import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import { Withdrawal } from "../../routing/submission.ts";
 import { beginAttempts, PendingWrite, unknownFate } from "../exactly-once/pending-write.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
+import { refuseSpread } from "../shared-values/stored-layout.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
@@ -273,6 +274,9 @@ export class CounterWriter {
       ? findOwnNode(context, path, ownHistoryOf(pinned))
       : findBase(context, path, { isContended: either.isContended, mayBeOlder: true }));
     if (node === undefined) return { place, state: new CounterState(0), version: -1, czxid: 0 };
+    // A comparison that fails writes nothing, so the servers could not refuse it.
+    if (path === this.#path && pinned === undefined && either === undefined)
+      await refuseSpread(context, { type: "counter", path }, node, { consistency: "strict" });
     const { version, czxid } = node.stat;
     return { place, state: CounterState.decode(path, node.text), version, czxid };
   }

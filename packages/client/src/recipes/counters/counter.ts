@@ -1,6 +1,5 @@
 import { hasCode, MeridianError } from "@meridian/wire";
-import { layoutOf } from "@meridian/zones";
-import { readable } from "../../operations/child-list.ts";
+import { holdsValue, isPart, isUnset, layoutOf } from "@meridian/zones";
 import { textOf } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -9,6 +8,12 @@ import type { Pinned } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
+import {
+  misplaced,
+  readSpread,
+  readWhole,
+  type SharedValue,
+} from "../shared-values/stored-layout.ts";
 import {
   type Update,
   UpdateLimit,
@@ -20,7 +25,7 @@ import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subt
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { ownHistoryOf } from "../waiting/own-node.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
-import { CounterState } from "./counter-state.ts";
+import { CounterState, countOf } from "./counter-state.ts";
 import type { CounterStep, CounterUse, Stepped } from "./counter-writer.ts";
 
 /** The result of an addition with `withReceipt`. */
@@ -63,13 +68,12 @@ export class Counter extends Recipe<WriterContext> {
 
   async #get(options: ReadOptions): Promise<number> {
     if (this.#isShared) return await this.#sum(options);
-    try {
-      const { text } = await this.client.get(this.path, options);
-      return CounterState.decode(this.path, text).value;
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return 0;
-      throw error;
-    }
+    const text = await readWhole(this.context, this.#value, options);
+    return CounterState.decode(this.path, text).value;
+  }
+
+  get #value(): SharedValue {
+    return { type: "counter", path: this.path };
   }
 
   /** With `withReceipt`, the result says how the update was applied. */
@@ -207,28 +211,27 @@ export class Counter extends Recipe<WriterContext> {
   }
 
   async #sum(options: ReadOptions & Pinned, omitted?: string): Promise<number> {
-    try {
-      const list = await this.client.children(this.path, { ...options, withData: true });
-      return readable(this.path, list).reduce((sum, { name, data }) => {
-        const path = `${this.path}/${name}`;
-        if (path === omitted) return sum;
-        return sum + CounterState.decode(path, textOf(path, data ?? new Uint8Array(0))).value;
-      }, 0);
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return 0;
-      throw error;
-    }
+    return (await readSpread(this.context, this.#value, options)).reduce((sum, { name, data }) => {
+      const path = `${this.path}/${name}`;
+      if (path === omitted) return sum;
+      return sum + CounterState.decode(path, textOf(path, data ?? new Uint8Array(0))).value;
+    }, 0);
   }
 
-  #valueIn(cached: {
-    get(path: string): { readonly text: string } | undefined;
-    children(path: string): readonly string[] | undefined;
-  }): number {
-    const paths = this.#isShared
-      ? (cached.children(this.path) ?? []).map((name) => `${this.path}/${name}`)
-      : [this.path];
-    return paths.reduce((sum, path) => {
-      return sum + CounterState.decode(path, cached.get(path)?.text ?? "").value;
-    }, 0);
+  #valueIn(cached: CachedSubtree): number {
+    const nodeAt = (path: string) => ({ path, text: cached.get(path)?.text ?? "" });
+    const root = nodeAt(this.path);
+    const children = () =>
+      (cached.children(this.path) ?? []).map((it) => nodeAt(`${this.path}/${it}`));
+    if (this.#isShared) {
+      if (holdsValue("counter", root.text)) throw misplaced(this.#value, "whole");
+      return children().reduce((sum, share) => sum + countOf(share), 0);
+    }
+    const { regions } = this.context.router;
+    const isSpread =
+      isUnset({ text: root.text, version: cached.get(this.path)?.stat.version ?? 0 }) &&
+      children().some((child) => isPart("counter", child, regions));
+    if (isSpread) throw misplaced(this.#value, "spread");
+    return countOf(root);
   }
 }

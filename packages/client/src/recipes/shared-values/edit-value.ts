@@ -8,6 +8,7 @@ import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { mayPass } from "../waiting/retry.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
+import { refuseSpread } from "./stored-layout.ts";
 import { UpdateLimit } from "./update.ts";
 
 /** Approximate backoff after a conflicting write. */
@@ -129,9 +130,10 @@ function checkLayout({ router }: RecipeContext, { path, layout }: Target): void 
 /** Reads, edits and writes a node. With `acks`, an unchanged text is written too. */
 async function editOnce(
   context: RecipeContext,
-  { path, edit, layout }: Editing,
+  editing: Editing,
   attempt: Attempt,
 ): Promise<Done | undefined> {
+  const { path, edit, layout } = editing;
   const { client, router } = context;
   const { signal } = attempt;
   const pinned = router.pinOf(path);
@@ -144,6 +146,7 @@ async function editOnce(
   const isRewritten = node !== undefined && needsAcks(context, path);
   const next = edit(text) ?? (isRewritten ? text : undefined);
   if (next === undefined) {
+    await checkUnwritten(context, editing, node, { ...ownHistoryOf(pinned), signal });
     // The edit may undo an earlier one of this client that only a lost region has.
     if (pinned === undefined || !router.hasLostRegion) return undefined;
     if (((await findOwnNode(context, path, { signal }))?.text ?? "") === text) return undefined;
@@ -176,6 +179,17 @@ async function editAnywhere(
   const how = { signal, atHomeOnly: false, origins: [], layout };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
+}
+
+/** Refuses a set or a map of the other layout. The servers do that only if there is a write. */
+async function checkUnwritten(
+  context: RecipeContext,
+  { path, use, layout }: Target,
+  node: NodeValue | undefined,
+  options: Parameters<typeof refuseSpread>[3],
+): Promise<void> {
+  if (layout === "whole" && (use === "set" || use === "map"))
+    await refuseSpread(context, { type: use, path }, node, options);
 }
 
 /** Why an edit has ended, once its limit has aborted it. */

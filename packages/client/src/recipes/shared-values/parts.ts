@@ -1,7 +1,6 @@
 import { canonicalJson } from "@meridian/merge";
-import { hasCode, MeridianError } from "@meridian/wire";
+import { MeridianError } from "@meridian/wire";
 import { layoutOf } from "@meridian/zones";
-import { readable } from "../../operations/child-list.ts";
 import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
@@ -10,6 +9,7 @@ import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";
 import { editValue, removePart } from "./edit-value.ts";
+import { readSpread, readWhole } from "./stored-layout.ts";
 
 /** A JSON value. */
 export type JsonValue =
@@ -48,20 +48,14 @@ export class Parts {
   }
 
   async #read(options: ReadOptions): Promise<ReadonlyMap<string, JsonValue>> {
-    const { client } = this.#context;
-    try {
-      if (!this.#isSpread) return this.#parse((await client.get(this.#path, options)).text);
-      const list = await client.children(this.#path, { ...options, withData: true });
-      return new Map(
-        readable(this.#path, list).map(({ name, data }) => {
-          const text = new TextDecoder().decode(data);
-          return [decodeURIComponent(name), JSON.parse(text) as JsonValue];
-        }),
-      );
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return new Map();
-      throw error;
-    }
+    const value = { type: this.#format.kind, path: this.#path };
+    if (!this.#isSpread) return this.#parse(await readWhole(this.#context, value, options));
+    return new Map(
+      (await readSpread(this.#context, value, options)).map(({ name, data }) => {
+        const text = new TextDecoder().decode(data);
+        return [decodeURIComponent(name), JSON.parse(text) as JsonValue];
+      }),
+    );
   }
 
   put(key: string, value: JsonValue, options: UpdateOptions = {}): Promise<Update | undefined> {
