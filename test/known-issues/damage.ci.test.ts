@@ -1,4 +1,4 @@
-/** Members in which a value has changed. */
+/** Members in which faulty memory has changed a value. */
 import type { GroupMember } from "@meridian/replica";
 import { codeOf, plainCall, Scene, SessionClient } from "@meridian/replica/harness";
 import { storeMark, valueChangesOf } from "@meridian/tree";
@@ -30,7 +30,7 @@ async function started(voters: number) {
   return { scene, group, write, moveOn };
 }
 
-test("a member does not serve a value that a bug has changed", async () => {
+test("a member does not serve a value that has changed before it got a checksum", async () => {
   const { scene, group, write, moveOn } = await started(3);
   await write({ create: { path, data: Buffer.from("right") } });
   await moveOn(1_100);
@@ -40,7 +40,7 @@ test("a member does not serve a value that a bug has changed", async () => {
   };
   const odd = group.followers[0]!;
   odd.tree.get(path)!.data.set(Buffer.from("m"));
-  // After a bug, unlike after a flipped bit, the member's own hashes match the wrong value.
+  // The member's own hashes then match the wrong value.
   for (let pass = 0; pass < 3; pass += 1) odd.tree.beginDigest(Infinity);
   odd.tree.digest();
   expect(await isWrongAt(group.leader!)).toBe(false);

@@ -53,7 +53,7 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
       `${node} has no headroom for connections ` + `and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "data-differs":
-      `${node} holds other data than a member with the same log: ` +
+      `${node} serves nothing, because members with the same log hold different data: ` +
       'see "Members hold different data" in the manual before you stop a member',
     "data-rebuilt":
       `${node} gave up data that differed from the majority's: ` +

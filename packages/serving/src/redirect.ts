@@ -14,8 +14,11 @@ export function noLeader(member: Source): Refusal {
 /** Redirects a client to another member, because this one lacks the state of its cluster. */
 export function notAdmitted(member: Source): Refusal {
   const { node, cluster } = member.place;
-  if (member.isWithheld === true)
-    return elsewhere(member, `the data of ${node} differs from that of cluster ${cluster}`);
+  if (member.isWithheld === true) {
+    const refusal = elsewhere(member, `the data of ${node} differs within cluster ${cluster}`);
+    const remedy = "If all refuse, replace the faulty member: run `meridian status`";
+    return { ...refusal, message: `${refusal.message}. ${remedy}` };
+  }
   return elsewhere(member, `${node} has not joined cluster ${cluster} or copied its data yet`);
 }
 

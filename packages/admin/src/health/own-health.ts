@@ -39,8 +39,7 @@ const warnings = [
 export function ownHealth(status: IStatusResponse): OwnHealth {
   const { node, role, state, alarms, appliedIndex, residue, region } = status;
   const [kind, standing] = role === "edge" ? edgeStanding(status) : memberStanding(status);
-  const barring = state === "leader" ? ["disk-stalled"] : ["disk-stalled", "data-differs"];
-  const isBarred = alarms.some((alarm) => barring.includes(alarm.kind));
+  const isBarred = alarms.some((alarm) => ["disk-stalled", "data-differs"].includes(alarm.kind));
   const purging = `${node} is still purging data that is no longer permitted in ${region}`;
   // A node dials the last known addresses, so failing DNS is only a warning while it keeps up.
   const isWarning = (alarm: string): boolean =>

@@ -58,6 +58,8 @@ export class Comparison {
   #verdict: Verdict;
   /** Whether the storage was last told of a dispute, which must outlast a restart. */
   #isDisputeRecorded: boolean;
+  /** Whether a member may have copied this one's side during the present dispute. */
+  #isCopied: boolean;
   /** Whether the member was rebuilt, and has not agreed with the others since. */
   #isOnProbation: boolean;
   /** Whether the member has seen damage to its memory, and has not agreed with the others since. */
@@ -77,6 +79,7 @@ export class Comparison {
     const { divergedIndex, isDisputed = false, recovering } = options.storage.member;
     this.#verdict = isDisputed && !recovering ? "disputed" : "agreed";
     this.#isDisputeRecorded = isDisputed;
+    this.#isCopied = this.isDisputed;
     this.#isOnProbation = divergedIndex !== undefined;
     this.#warnsUntilMs = this.#isOnProbation ? nowMs + warningMs : -Infinity;
     replica.contact.comparison = this;
@@ -92,9 +95,9 @@ export class Comparison {
     });
   }
 
-  /** Whether the member must not serve. In a dispute the leader does, so clients see one state. */
+  /** Whether the member must not serve. In a dispute none does, because each may be wrong. */
   get isWithheld(): boolean {
-    return this.#verdict === "disputed" ? !this.#replica.isLeader : this.#verdict !== "agreed";
+    return this.#verdict !== "agreed";
   }
 
   /** Whether this member's state is known to be wrong, so that it must not lead. */
@@ -104,7 +107,12 @@ export class Comparison {
 
   /** Whether this member's state may be the only right one, so that no snapshot may replace it. */
   get isDisputed(): boolean {
-    return this.#verdict === "disputed";
+    return this.#verdict === "disputed" || this.#verdict === "unproven";
+  }
+
+  /** Notes that this member has begun to send its state to another. */
+  onCopy(): void {
+    this.#isCopied ||= this.isDisputed;
   }
 
   get alarm(): AlarmKind | undefined {
@@ -117,7 +125,8 @@ export class Comparison {
   judge(member: NodeId, digest: IRoundDigest): IRoundDigest | undefined {
     const { configuration } = this.#replica;
     const nowMs = this.#options.clock.nowMs();
-    const verdict = this.#rounds.judge(member, digest, configuration, nowMs);
+    const cluster = { configuration, isCopied: this.#isCopied };
+    const verdict = this.#rounds.judge(member, digest, cluster, nowMs);
     return verdict && { ...digest, verdict };
   }
 
@@ -164,6 +173,8 @@ export class Comparison {
   #sweep(): void {
     if (this.#options.storage.values.loss !== this.#toldLoss) this.#heedLoss();
     this.#reach();
+    // A follower cannot see which members copy the leader.
+    this.#isCopied = this.isDisputed && (this.#isCopied || !this.#replica.isLeader);
     if (this.#replica.isLeader && !this.#options.witness) this.#lead();
     if (this.isDisputed !== this.#isDisputeRecorded) this.#recordDispute();
     const { isWithheld } = this;
@@ -243,8 +254,8 @@ export class Comparison {
     if (verdict === undefined) return;
     this.unjudged = undefined;
     // A voter that has since come to the leader's side may only have copied the leader's data.
-    const standsFirm = this.isDisputed && !this.#replica.isLeader && !this.#isDamaged;
-    if (standsFirm && verdict !== "agreed") return;
+    const standsFirm = this.#verdict === "disputed" && !this.#replica.isLeader && !this.#isDamaged;
+    if (standsFirm && verdict !== "agreed" && verdict !== "unproven") return;
     if (verdict === "agreed") this.#isOnProbation = this.#isDamaged = false;
     else if (verdict !== this.#verdict)
       this.#options.log.error({ index, digest, verdict }, "the data differs from another member's");

@@ -1,6 +1,6 @@
-import { type Configuration, membersOf, type NodeId } from "@meridian/consensus";
+import { membersOf, type NodeId } from "@meridian/consensus";
 import type { IDigestRound, IRoundDigest } from "@meridian/wire";
-import { type Verdict, verdictOn } from "./verdict.ts";
+import { type Poll, type Verdict, verdictOn } from "./verdict.ts";
 
 /** Interval between two rounds. */
 export const roundMs = 10_000;
@@ -44,7 +44,7 @@ export class Rounds {
   judge(
     member: NodeId,
     { number, index, digest, isDamaged }: IRoundDigest,
-    configuration: Configuration,
+    { configuration, isCopied }: Pick<Poll, "configuration" | "isCopied">,
     nowMs: number,
   ): Verdict | undefined {
     const round = this.#rounds.find((it) => it.number === number && it.index === index);
@@ -53,6 +53,6 @@ export class Rounds {
     if (isDamaged) round.damaged.add(member);
     const isWhole = membersOf(configuration).every((node) => digests.has(node));
     const isClosed = isWhole || nowMs - round.begunAtMs >= roundMs / 2;
-    return verdictOn(member, { ...round, configuration, leader: this.#leader, isClosed });
+    return verdictOn(member, { ...round, configuration, leader: this.#leader, isClosed, isCopied });
   }
 }

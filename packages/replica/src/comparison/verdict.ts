@@ -3,12 +3,13 @@ import { type Configuration, type NodeId, Quorum, votersOf } from "@meridian/con
 /**
  * What a round of comparison says of one member's state.
  *
- * - `agreed`: it is the majority's or, without a majority, the leader's.
+ * - `agreed`: it is the majority's or, without a majority, that of all voters.
  * - `outvoted`: a majority has another state, and is a quorum without this member.
  * - `wrong`: it is known to be wrong, but the cluster may need this member's vote.
- * - `disputed`: it differs from another member's, and either may be right.
+ * - `disputed`: the leader's differs from another member's, and this member is one of the two.
+ * - `unproven`: it is the leader's, which is disputed.
  */
-export const verdicts = ["agreed", "outvoted", "wrong", "disputed"] as const;
+export const verdicts = ["agreed", "outvoted", "wrong", "disputed", "unproven"] as const;
 
 /** One of `verdicts`. */
 export type Verdict = (typeof verdicts)[number];
@@ -23,6 +24,8 @@ export interface Poll {
   readonly leader: NodeId;
   /** Whether no further digest is awaited. */
   readonly isClosed: boolean;
+  /** Whether a member may have copied the leader's state during the present dispute. */
+  readonly isCopied: boolean;
 }
 
 /** Ends the digest of a member that cannot read one of its values, whose hash it still has. */
@@ -57,8 +60,9 @@ function verdictOnState(member: NodeId, poll: Poll): Verdict | undefined {
   const { digests, configuration, isClosed } = poll;
   const own = digests.get(member);
   if (own === undefined) return undefined;
-  const majority = majorityOf(poll);
-  if (own === "" || own === majority) return "agreed";
+  if (own === "") return "agreed";
+  const majority = provenMajorityOf(poll);
+  if (own === majority) return "agreed";
   if (majority === undefined) return isClosed ? withoutMajority(member, own, poll) : undefined;
   const remains = (node: NodeId): boolean => [majority, ""].some((it) => it === digests.get(node));
   if (new Quorum(configuration).reached(remains)) return "outvoted";
@@ -69,11 +73,25 @@ function withoutMajority(member: NodeId, own: string, poll: Poll): Verdict | und
   const { digests, damaged, leader } = poll;
   const differs = (node: NodeId): boolean => ![own, "", undefined].includes(digests.get(node));
   if (damaged.has(member) && trusted(poll).some(differs)) return "wrong";
-  const others = member === leader ? [...digests.keys()] : [leader];
-  if (others.some(differs)) return "disputed";
+  if (!digests.has(leader)) return undefined;
+  // A member that has seen its own damage casts no doubt on a sound one.
+  const rivals = [...digests.keys()].filter(
+    (node) => differs(node) && (damaged.has(member) || !damaged.has(node)),
+  );
+  if (rivals.length > 0) return member === leader || differs(leader) ? "disputed" : "unproven";
   // A dispute does not end because the other side has gone away.
-  const awaited = member === leader ? trusted(poll) : others;
-  return awaited.every((node) => digests.has(node)) ? "agreed" : undefined;
+  return trusted(poll).every((node) => digests.has(node)) ? "agreed" : undefined;
+}
+
+/** Copies of the leader's state prove nothing against a sound member that has another state. */
+function provenMajorityOf(poll: Poll): string | undefined {
+  const { digests, damaged, leader, isClosed, isCopied } = poll;
+  const majority = majorityOf(poll);
+  if (!isCopied || (digests.get(leader) ?? majority) !== majority) return majority;
+  const isOpposed = [...digests].some(
+    ([node, it]) => ![majority, ""].includes(it) && !damaged.has(node),
+  );
+  return isClosed && !isOpposed ? majority : undefined;
 }
 
 /** The voters that hold the tree, and know of no damage to it. */

@@ -37,6 +37,7 @@ interface HealthExchange {
 interface DigestExchange {
   readonly unjudged: IRoundDigest | undefined;
   readonly isDisputed: boolean;
+  onCopy(): void;
   judge(member: string, digest: IRoundDigest): IRoundDigest | undefined;
   hear(answer: LivenessAnswer): void;
 }

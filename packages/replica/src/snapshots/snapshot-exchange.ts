@@ -124,7 +124,8 @@ export class SnapshotExchange {
   }
 
   #offer(to: NodeId, newest: SnapshotMark): SnapshotOffer {
-    const { storage, clock } = this.#options;
+    const { storage, clock, contact } = this.#options;
+    contact?.comparison?.onCopy();
     if (this.#offers.get(to)?.isResumable === false) this.#withdraw(to);
     const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest);
     this.#offers.set(to, offer);

@@ -122,30 +122,61 @@ test("a diverged member keeps its data, and does not start, without a leader", a
   await expect(group.boot(odd.place.node)).rejects.toThrow(NoBetterCopyError);
 });
 
-test("of two copies that differ, none is given up, and only the leader's is served", async () => {
-  const { scene, group, mislead, write } = await started(pair);
-  const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
-  mislead(other);
+test("of two copies that differ, none is given up, and none is served", async () => {
+  const { scene, group, mislead } = await started(pair);
+  const both = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
+  mislead(both[0]);
   await scene.run(60_000);
-  expect([leader, other].map(alarmsOf)).toEqual([["data-differs"], ["data-differs"]]);
-  expect([other.takesPart, other.serving, other.ready]).toEqual([false, false, false]);
-  group.crash("witness-1");
-  await write(1);
+  expect(both.map(alarmsOf)).toEqual([["data-differs"], ["data-differs"]]);
+  for (const at of both) {
+    expect([at.takesPart, at.serving, at.ready]).toEqual([false, false, false]);
+    const { node, error } = await plainCall(scene, { get: { path: "/global/1" } }, { at });
+    expect([node, error?.message]).toEqual([undefined, expect.stringMatching(/differs.*replace/)]);
+  }
   expect(group.fatal.size).toBe(0);
 });
 
-test("a disputed copy is not replaced by a snapshot, also after a restart", async () => {
-  const { scene, group, mislead, send, textAt } = await started(pair);
-  const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
-  mislead(leader);
-  await scene.until("a dispute", () => other.isWithheld, 20_000);
+test("a dispute outlasts a restart, and the absence of the other side", async () => {
+  const { scene, group, mislead } = await started(pair);
+  const names = [group.leader, group.followers[0]].map((it) => it?.place.node ?? "");
+  const [first = "", second = ""] = names;
+  mislead(group.member(first));
+  await scene.until("a dispute", () => names.every((it) => group.member(it).isWithheld), 20_000);
   await scene.run(500);
-  group.crash(other.place.node);
-  await scene.answered(...send(1_200));
-  await scene.run(20_000);
-  await group.boot(other.place.node);
-  await scene.run(20_000);
-  expect([textAt(other.place.node), alarmsOf(leader)]).toEqual(["right", ["data-differs"]]);
+  for (const name of names) group.crash(name);
+  await group.boot(first);
+  expect(group.member(first).isWithheld).toBe(true);
+  await scene.run(30_000);
+  expect([group.member(first).replica.isLeader, group.member(first).isWithheld]).toEqual([
+    true,
+    true,
+  ]);
+  await group.boot(second);
+  expect(group.member(second).isWithheld).toBe(true);
+});
+
+test("a member on the leader's side serves nothing, and can still be outvoted", async () => {
+  const { scene, group, mislead, ended } = await started(region);
+  const [sound, away, observer] = group.followers as [GroupMember, GroupMember, GroupMember];
+  group.crash(away.place.node);
+  mislead(await group.led());
+  mislead(observer);
+  await scene.until("a dispute", () => sound.isWithheld && observer.isWithheld, 20_000);
+  await group.boot(away.place.node);
+  await ended(observer.place.node);
+  expect(group.fatal.get(observer.place.node)).toBeInstanceOf(DivergedError);
+});
+
+test("a voter that returns settles a dispute in the leader's favour", async () => {
+  const { scene, group, mislead } = await started({ ...region, observers: 0 });
+  const leader = await group.led();
+  const [odd, away] = group.followers as [GroupMember, GroupMember];
+  group.crash(away.place.node);
+  mislead(odd);
+  await scene.until("a dispute", () => leader.isWithheld, 20_000);
+  await group.boot(away.place.node);
+  await scene.until("the leader serves", () => leader.ready, 25_000);
+  expect([odd.isWithheld, group.fatal.size]).toEqual([true, 0]);
 });
 
 test("of two copies, the one that has seen its own damage is given up", async () => {
@@ -182,14 +213,19 @@ test("a voter that has copied the leader settles no dispute", async () => {
   const { scene, group, mislead, write, textAt } = await started({ ...region, observers: 0 });
   const [sound = "", away = ""] = group.followers.map(({ place }) => place.node);
   group.crash(away);
+  await scene.run(1_000);
   mislead(await group.led());
-  await scene.until("a dispute", () => group.member(sound).isWithheld, 20_000);
   await write(1_200);
+  await scene.until("a dispute", () => group.member(sound).isWithheld, 20_000);
   await scene.run(3_000);
   await group.boot(away);
   await scene.run(30_000);
   expect([textAt(away), textAt(sound), group.fatal.size]).toEqual(["might", "right", 0]);
-  expect(alarmsOf(group.member(sound))).toEqual(["data-differs"]);
+  expect(group.members.map(({ isWithheld }) => isWithheld)).toEqual([true, true, true]);
+
+  // The operator takes the leader's side.
+  group.crash(sound);
+  await scene.until("the others serve", () => group.members.every(({ ready }) => ready), 30_000);
 });
 
 test("a member that differs again right after its rebuild only votes", async () => {
@@ -213,7 +249,7 @@ test.each([
   [region, "baab", false, "oaao"],
   [region, "ab-b", false, "----"],
   [region, "ab-b", true, "dd-d"],
-  [region, "abca", true, "ddda"],
+  [region, "abca", true, "dddu"],
   [region, "-ab-", true, "----"],
   [{ ...region, voters: 1 }, "ab", true, "dd"],
   [pair, "abw", true, "dda"],
@@ -221,8 +257,8 @@ test.each([
   [pair, "ABw", true, "dda"],
   [pair, "Aaw", true, "aaa"],
   [pair, "a-w", true, "--a"],
-  [region, "Ab--", true, "wd--"],
-  [globalPlan, "aaabbbw", true, "daaddda"],
+  [region, "Ab--", true, "w---"],
+  [globalPlan, "aaabbbw", true, "duuddda"],
   [globalPlan, "aaaabbw", true, "aaaaooa"],
   [globalPlan, "aaaabb-", true, "aaaaww-"],
 ] as const)("verdicts %#", (plan, reports, isClosed, expected) => {
@@ -238,6 +274,7 @@ test.each([
     configuration: configurationOf(plan),
     leader: names[0] ?? "",
     isClosed,
+    isCopied: false,
   };
   expect(names.map((name) => verdictOn(name, poll)?.[0] ?? "-").join("")).toBe(expected);
 });

@@ -1018,7 +1018,7 @@ export interface IRoundDigest {
   readonly index: number;
   /** The digest, or empty from a witness. */
   readonly digest: string;
-  /** From the leader: agreed, outvoted, wrong or disputed. */
+  /** From the leader: agreed, outvoted, wrong, disputed or unproven. */
   readonly verdict: string;
   /** Whether the member has seen its data change without a command. */
   readonly isDamaged: boolean;
