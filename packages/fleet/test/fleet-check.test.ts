@@ -117,3 +117,8 @@ test("with TLS, a store needs a choice of clients that can exist", async () => {
   ])
     expect(await faultsOf(choice), `with ${choice}`).toEqual([]);
 });
+
+test("a name that matches nothing is refused for members too, whatever their data", async () => {
+  const text = fleetWith(`sets: { eu: { ${limit("user:*")} } }`);
+  expect(await refused(text)).toEqual(["6 sets.eu.limits.callers.user:*"]);
+});
