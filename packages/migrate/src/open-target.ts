@@ -1,12 +1,19 @@
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { accountsName, isPrivate, isWithin, joinPath, permission, permits } from "@meridian/tree";
+import {
+  accountsName,
+  authenticationIn,
+  isPrivate,
+  isWithin,
+  joinPath,
+  permission,
+  permits,
+} from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { named } from "./omissions.ts";
 import { visibleStores } from "./restore/stores.ts";
-import { isAuthenticating } from "./target-guards.ts";
 
 /** The target of a copy, and whether it may admit every client. */
 interface Target {
@@ -63,8 +70,8 @@ export async function refuseOpenTarget(
 /** Whether the etcd door at a root asks for a login; undefined if the caller may not know. */
 async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
   try {
-    const { text } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
-    return isAuthenticating(text);
+    const { data } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
+    return authenticationIn(data) === "root";
   } catch (error) {
     // An eventual zone has neither strict reads nor an etcd door.
     if (hasCode(error, "NO_NODE") || hasCode(error, "UNSUPPORTED")) return false;

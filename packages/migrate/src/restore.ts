@@ -18,7 +18,7 @@ export {
   visibleStores,
 } from "./restore/stores.ts";
 export { refuseWiderResidency } from "./restore/zones.ts";
-export { isAuthenticating, refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";
+export { refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;

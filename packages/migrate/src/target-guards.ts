@@ -5,7 +5,6 @@ import {
   isPrivate,
   isWithin,
   joinPath,
-  parseJson,
   protectedStoreIn,
   protectionAgainst,
   type StoreRecord,
@@ -140,9 +139,4 @@ function admitsNoMore(present: StoreRecord, old: StoreRecord): boolean {
   if (!isPrivate(present) || !isPrivate(old)) return false;
   if (present.ownTls === true) return old.ownTls === true && present.name === old.name;
   return old.ownTls !== true && (present.allow ?? []).every((it) => old.allow?.includes(it));
-}
-
-/** Whether the text of an etcd store's accounts has authentication turned on. */
-export function isAuthenticating(accounts: string): boolean {
-  return (parseJson(accounts) as { readonly enabled?: unknown } | undefined)?.enabled === true;
 }

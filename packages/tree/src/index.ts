@@ -40,6 +40,12 @@ export {
   unmatchedInStore,
 } from "./stores/store-choice.ts";
 export { admitsAll, isPrivate, isTenant, noRole, passedDoorOf } from "./access/tenants.ts";
+export {
+  isOpening,
+  openedZones,
+  ownersOfParted,
+  unguardedZones,
+} from "./access/unguarded-zones.ts";
 export { isAsked, mayCopyToEdge } from "./remote/seed.ts";
 export {
   formerBackendsPath,

@@ -6,7 +6,7 @@ export const residencyPlants: readonly Plant[] = [
     name: "restricted-change-sent",
     what: "a change of a restricted zone is sent to every region",
     file: "packages/serving/src/changes/stream-access.ts",
-    find: "(this.isExempt && !tree.isRestricted)",
+    find: "(this.seesAll(tree) && !tree.isRestricted)",
     replace: "this.isExempt",
     scenario: "residency",
     seedsMax: 20,

@@ -113,14 +113,11 @@ test("the users of a member's database keep their passwords and roles", async ()
   expect([await admits(door), await admits(twin)]).toEqual([true, false]);
 }, 180_000);
 
-test("content with authentication comes with a warning of the native port", async () => {
-  const notesOf = async (line: string, snapshot: string) =>
-    (await platform.command("store", ...line.split(" "), "--from-snapshot", file(snapshot))).stderr;
-  const warning = /authentication guards only the doors.*--allow/;
-  expect(await notesOf("create warned --dry-run", "open.db")).not.toMatch(warning);
-  for (const line of ["create warned", "restore warned --yes"])
-    expect(await notesOf(line, "etcd/member/snap/db"), `store ${line}`).toMatch(warning);
-  await platform.must("store", "rm", "warned", "--delete-data", "--yes");
+test("content with authentication closes the native port", async () => {
+  await platform.must("store", "create", "locked", "--from-snapshot", file("etcd/member/snap/db"));
+  const { code, stderr } = await platform.command("ls", "/stores/locked");
+  expect([code, stderr]).toEqual([6, expect.stringContaining("etcd's authentication closes")]);
+  await platform.must("store", "rm", "locked", "--delete-data", "--yes");
 }, 180_000);
 
 test("a damaged file gets a clear error, and leaves nothing", async () => {

@@ -11,7 +11,15 @@ import {
   sleep,
   type TopologyNode,
 } from "@meridian/serving";
-import { type Position, stateIn, type ZoneFit, type ZoneViolation } from "@meridian/tree";
+import {
+  isOpening,
+  openedZones,
+  ownersOfParted,
+  type Position,
+  stateIn,
+  type ZoneFit,
+  type ZoneViolation,
+} from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   type ChangedRange,
@@ -59,7 +67,8 @@ const misfitsMax = 10;
 /**
  * Judges the step to a new zone table, whichever client writes it. The planner names the ranges
  * that change, and the clusters that write them check their data. One that may lose data must
- * respond. Of the other clusters, only the owners of new roots are asked.
+ * respond. Of the other clusters, only the owners of new roots are asked, and those whose
+ * etcd users may guard a zone that the step parts from them.
  */
 export class ZoneCheck {
   readonly #options: ZoneCheckOptions;
@@ -84,6 +93,7 @@ export class ZoneCheck {
     const ranges = planChange(holding.zones, table, regions);
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
     refusals.push(...harmedStores(member.tree, table));
+    refusals.push(...openedZones(holding.zones, table, member.tree.stores.guard?.closedRoots));
     if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
@@ -105,7 +115,9 @@ export class ZoneCheck {
     const widened = ranges.filter((it) => it.before.cluster === undefined && it.gaining.length > 0);
     const measured = (isDryRun ? ranges.filter(concernsData) : widened).flatMap((it) => it.writers);
     const rooted = ownersOfNewRoots(holding.zones, table, regions);
-    const asked = new Set([...needed, ...measured, ...rooted]);
+    const parted = ownersOfParted(holding.zones, table, regions).filter(isOther);
+    const concerned = new Set([...needed, ...measured, ...rooted]);
+    const asked = concerned.union(new Set(parted));
     const verdicts = await Promise.all(
       [...asked].filter(isOther).map((it) => this.#ask(it, bytes)),
     );
@@ -115,9 +127,10 @@ export class ZoneCheck {
       .filter(({ cluster, last }) => needed.has(cluster) || (last && rooted.includes(cluster)))
       .sort((a, b) => Number(a.last === undefined) - Number(b.last === undefined))
       .flatMap((verdict) => verdict.misfits);
+    misfits.push(...verdicts.flatMap((verdict) => verdict.misfits.filter(isOpening)));
     misfits.push(...widened.flatMap((range) => this.#lackOfSource(range, verdicts) ?? []));
     const lags = misfits.length > 0 ? [] : drained.map((range) => this.#lagsIn(range, verdicts));
-    const sizes = verdicts.flatMap((verdict) => verdict.sizes);
+    const sizes = verdicts.flatMap((it) => (concerned.has(it.cluster) ? it.sizes : []));
     if (misfits.length === 0) lags.push(...judged.map((it) => this.#lostGuard(it, verdicts)));
     misfits.push(...(await Promise.all(lags)).flat());
     const distinct = [...new Map(misfits.map((it) => [`${it.path} ${it.reason}`, it])).values()];

@@ -62,7 +62,9 @@ function shownTo(
   if (!isTenant(identities)) return stores;
   const isOperator = guard?.refuse(identities, "admin", storesPath) === undefined;
   return stores.flatMap((store) => {
-    const refusal = isOperator ? undefined : guard?.refuse(identities, "read", store.root ?? "");
+    const refusal = isOperator
+      ? undefined
+      : guard?.refusePrivate(identities, "read", store.root ?? "");
     if (refusal !== undefined && isNamed) throw new MeridianError(refusal.code, refusal.message);
     const backup = store.facts?.backup && zoneBackupForTenants(store.facts.backup);
     const facts = store.facts && { ...store.facts, backup };

@@ -185,7 +185,7 @@ export function refusePast(
   return { code: "COMPACTED", message };
 }
 
-/** Returns a refusal if the access rules or the stores deny a caller a verb on a path. */
+/** Returns a refusal if the access rules or a private store deny a caller a verb on a path. */
 export function refuseVerb(
   { rules, stores }: Tree,
   identities: readonly string[],
@@ -194,7 +194,7 @@ export function refuseVerb(
 ): Refusal | undefined {
   return (
     (rules && refuseByRules(rules, identities, verb, path)) ??
-    stores.guard?.refuse(identities, verb, path)
+    stores.guard?.refusePrivate(identities, verb, path)
   );
 }
 

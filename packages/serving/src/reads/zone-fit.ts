@@ -1,5 +1,5 @@
 import { utf8Text } from "@meridian/merge";
-import { parseZones, type Writer, zonesPath } from "@meridian/tree";
+import { openedZones, parseZones, type Writer, zonesPath } from "@meridian/tree";
 import type { Encodable, IFitZones, IResponse } from "@meridian/wire";
 import { stamped } from "../writes/table-write.ts";
 import { encodeRefusal } from "../refusal.ts";
@@ -25,7 +25,8 @@ export function listViolations(
     return reason === undefined ? [] : [{ path: zone.prefix, reason }];
   });
   const { misfits, sizes } = tree.zoneFit(table);
-  return { zoneFit: { misfits: [...excluding, ...misfits], sizes } };
+  const opened = openedZones(tree.holding.zones, table, tree.stores.guard?.closedRoots);
+  return { zoneFit: { misfits: [...excluding, ...opened, ...misfits], sizes } };
 }
 
 /** Validates a zone table with the same checks that a write would run. */

@@ -1,6 +1,7 @@
 import { type Operation, verbs } from "@meridian/tree";
-import { WatchKind } from "@meridian/wire";
+import { StoreReports, WatchKind } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { shownReports } from "../../src/access/visibility.ts";
 import { certified, GuardedNode } from "./guarded-node.ts";
 
 const bob = certified("eu", "client", "bob");
@@ -136,6 +137,14 @@ test.for([
     expect(node.tree.refuseRecordWrite(removal(key), bob)?.code ?? "").toBe(code);
   },
 );
+
+test("a closed store keeps its place in the reports", () => {
+  const { tree } = nodeWith({});
+  const stores = [{ id: tree.stores.at(root)?.id, root }];
+  const reports = StoreReports.decode(StoreReports.encode({ stores }));
+  for (const { identities = [] } of [bob, anonymous])
+    expect(shownReports(tree, identities, reports).stores).toHaveLength(1);
+});
 
 test("only an admin can write accounts, which would close another's subtree", () => {
   const { tree } = new GuardedNode();

@@ -100,7 +100,7 @@ export class StoreGuard {
 
   /** Returns a refusal if a caller may not use a verb on a path. */
   refuse(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
-    const refusal = this.roots.length > 0 ? this.#refusePrivate(identities, verb, path) : undefined;
+    const refusal = this.refusePrivate(identities, verb, path);
     if (refusal !== undefined || this.closedRoots.length === 0) return refusal;
     const root = this.#closedAround(path);
     if (root === undefined || this.#passes(identities, verb, path, root)) return undefined;
@@ -122,7 +122,9 @@ export class StoreGuard {
     return this.#private.get(root) !== undefined && this.#naming.permits(issued, verb, path);
   }
 
-  #refusePrivate(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
+  /** Like `refuse`, without etcd's authentication. That guards keys, and no figures. */
+  refusePrivate(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
+    if (this.roots.length === 0) return undefined;
     const store = this.#private.get(this.#private.find(path) ?? "");
     const isWrite = verb === "write" || verb === "create" || verb === "delete";
     const needed = isWrite && tables.some((it) => isWithin(path, it)) ? "admin" : verb;

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { unguardedZones } from "@meridian/tree";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
@@ -58,7 +59,9 @@ export class AuthService {
    */
   enable(_request: object, call: EtcdCall): Promise<object> {
     return this.#change(call, ({ enabled, closesRoot, users, revision }) => {
-      if (enabled) return closesRoot === true ? undefined : { closesRoot: true, revision };
+      if (enabled && closesRoot === true) return undefined;
+      refuseUnguarded(this.#store);
+      if (enabled) return { closesRoot: true, revision };
       const root = users[rootUser];
       if (root === undefined) throw refusal("rootUserMissing");
       if (!root.roles.includes(rootRole)) throw refusal("rootRoleMissing");
@@ -239,6 +242,16 @@ export class AuthService {
     this.#guard.confirm(call.request);
     return { header: this.#store.header(), ...(await read(this.#book.present)) };
   }
+}
+
+/** Refuses to promise a password for keys that some nodes would serve without it. */
+function refuseUnguarded({ tree, root }: Store): void {
+  const [zone] = unguardedZones(tree.holding.zones, root);
+  if (zone === undefined) return;
+  const message =
+    `meridian: the zone ${zone} would stay open where ${root} is not held: ` +
+    "give both zones the same home, mirrors and edges first";
+  throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
 }
 
 /** Runs a password hash in its store's turn, unless the caller has left by then. */
