@@ -194,13 +194,13 @@ test("a server and verify refuse if only a mirror has the latest state", async (
 });
 
 test("a server refuses while it cannot see a location, unless the state is named", async () => {
-  writePart("eu", 6_000, 9_000, { incarnations: { eu: 1, global: 1, us: 1, apac: 1 } });
-  writePart("global", 1_000, 9_000);
+  const incarnations = { eu: 1, global: 1, us: 1, apac: 1, removed: 1 };
+  writePart("eu", 6_000, 9_000, { incarnations, layout: { ...layout, nonRegions: ["removed"] } });
   writeFileSync(
     join(directory, "us", writeMirror(2_000, 20_000), "manifest.json"),
     "MERIDIAN-SEALED1",
   );
-  await expect(start("{region}")).rejects.toThrow("add --without us --without apac");
+  await expect(start("{region}")).rejects.toThrow("add --without us --without apac to");
   await expect(start("{region}", "1970-01-01T00:00:15Z", ["us"])).rejects.toThrow("--without apac");
   const starts = [
     await start("{region}", undefined, ["us", "apac"]),

@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { Meridian, MeridianError } from "@meridian/client";
+import { unconfirmedPath } from "@meridian/tree";
 
 import { until } from "../../system/support/condition.ts";
 import { commandLines, runLines } from "./command-lines.ts";
@@ -128,6 +129,10 @@ export async function restoreFleet(scene: Scene): Promise<object> {
   platform.start(paths, ["--restore", backup, ...restoreFlags]);
   const west = await platform.connect("us-west");
   await platform.connect("eu-west");
+  await until("the confirmation", 20_000, () => platform.run("access confirm"));
+  await until("us-west has it", 20_000, async () => {
+    return !(await west.exists(unconfirmedPath, { consistency: "regional" })).exists || undefined;
+  });
   const copied = ["/global/motto", "/orders/1", ...createdAfterRestore];
   await until("copies of the other clusters", 20_000, () =>
     Promise.all(copied.map((path) => west.get(path, { consistency: "regional" }))),

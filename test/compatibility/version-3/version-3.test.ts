@@ -25,11 +25,21 @@ let platform: Platform;
 let scene: Scene;
 let rebuilds: Rebuilds;
 
+/** The confirmation of a restore deletes a child of /meridian, which changes these two numbers. */
+function forgetConfirmedStat(observed: Readonly<Record<string, object>>): void {
+  type Restored = { nodes: Record<string, { stat: { cversion?: number; pzxid?: number } }> };
+  const { nodes } = observed["the nodes of the fleet file start from the backup"] as Restored;
+  const { stat } = nodes["/meridian"]!;
+  delete stat.cversion;
+  delete stat.pzxid;
+}
+
 beforeAll(async () => {
   scratch = new Scratch("compatibility-3");
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as typeof record;
   forgetDroppedMetrics(record.observed);
+  forgetConfirmedStat(record.observed);
   rebuilds = new Rebuilds(scratch.path);
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"), grown);
   scene = await openScene(platform, record.tokens);

@@ -133,6 +133,11 @@ test("the chart's values change the backup, or are refused with a remedy", async
   expect(() => chart("with", { to: "/mnt/b" })).toThrow("such as /mnt/backups/{region}");
   expect(() => chart("with", { keep: 7 })).toThrow("a duration with its unit");
   expect(() => chart("with", { key: "/srv/key" })).toThrow("no Secret is mounted");
+  // Helm reads an unquoted `off` as false.
+  for (const key of ["off", false]) {
+    expect(chart("with", { key })).toContain("- --unencrypted\n");
+    expect(chart("with", { key })).not.toContain("- --key\n");
+  }
   expect(chart("without", {})).not.toContain("Deployment");
   expect(() => chart("without", own)).toThrow("the fleet file has no `backup`");
 });

@@ -52,7 +52,9 @@ test("a group is added, given zones, backed up, lost, restored and removed", asy
     return (await run("status")).stderr.includes("/kept is stranded in jobs") || undefined;
   });
 
-  const restore = `server --config ${group.config} --restore ${store}/{region}`;
+  const latest = `server --config ${group.config} --restore ${store}/{region}`;
+  expect((await run(latest)).stderr).toContain("or add --without east to give them up");
+  const restore = `${latest} --without east`;
   expect((await run(restore)).stderr).toContain("lacks /late, which came to jobs later");
   await using restored = new RunningCommand(`${restore} --without /late`.split(" "), {});
   expect(await soon("get /kept/a")).toBe("first");

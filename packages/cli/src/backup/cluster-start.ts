@@ -11,6 +11,7 @@ import {
   zoneStates,
 } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
+import { globalCluster } from "@meridian/tree";
 
 import { usageError } from "../failure/command-error.ts";
 import { failureOf } from "../failure/report.ts";
@@ -105,23 +106,27 @@ export async function refusedStarts(
   return refused;
 }
 
-/** The backups in the other clusters' locations, and the clusters whose locations are not seen. */
+/** The backups in the other clusters' locations, and the regions whose locations are not seen. */
 async function backupsBeside(
   { to, key, cluster, without, warn }: StartRequest,
   own: readonly Backup[],
 ): Promise<{ readonly backups: readonly Backup[]; readonly unseen: readonly string[] }> {
   if (!to.includes(regionMark)) return { backups: [], unseen: [] };
   const except = [cluster, ...without];
-  const named = own.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
-  const known = [...new Set(named)].filter((other) => !except.includes(other));
+  const { incarnations = {}, layout } = own.at(-1)?.manifest ?? {};
+  const known = Object.keys(incarnations).filter((other) => !except.includes(other));
+  // Only a region mirrors other clusters, and a removed one is not backed up.
+  const mayMirror = (other: string): boolean =>
+    other !== globalCluster && layout?.nonRegions.includes(other) !== true;
   try {
     const options = { to, key, timeout: silenceMs, except };
     const { backups, places, unread } = await readLocations(options, known, warn);
     const absent = known.filter((other) => !places.has(other));
-    return { backups, unseen: [...new Set([...absent, ...unread.map((it) => it.cluster)])] };
+    const unseen = new Set([...absent, ...unread.map((it) => it.cluster)]);
+    return { backups, unseen: [...unseen].filter(mayMirror) };
   } catch (error) {
     warn(`the other locations cannot be read: ${failureOf(error).message}`);
-    return { backups: [], unseen: known };
+    return { backups: [], unseen: known.filter(mayMirror) };
   }
 }
 

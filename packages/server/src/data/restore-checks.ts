@@ -1,6 +1,6 @@
 import type { Manifest, Moment } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
-import { platformOf, type Tree } from "@meridian/tree";
+import { globalCluster, platformOf, type Tree } from "@meridian/tree";
 import { isSentTo } from "@meridian/zones";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -44,10 +44,11 @@ export function checkMirrors(
 ): void {
   if (asked !== Infinity) return;
   const cluster = clusterOf(config);
-  // A region follows every group, even if it stores none of its zones.
+  // A region follows every group, even if it stores none of its zones, and so may the global tier.
+  const own = tree.holding.zones.zones.filter(({ home }) => home === cluster);
   const hasData = (region: string): boolean =>
-    !isFurtherGroup(config) ||
-    tree.holding.zones.zones.some((zone) => zone.home === cluster && isSentTo(zone, region));
+    region !== globalCluster &&
+    (!isFurtherGroup(config) || own.some((zone) => isSentTo(zone, region)));
   const later = mirrors.filter(
     ({ region, platform, incarnation, index }) =>
       [platform, ""].includes(platformOf(tree)) &&

@@ -20,7 +20,7 @@ import type { Log } from "../observability/log.ts";
 import { newestTable } from "./later-history.ts";
 
 /** The cluster that stores the platform's tables: the global tier or, without one, a region. */
-export interface Keeper {
+interface Keeper {
   readonly cluster: string;
   readonly members: NodeConfig["global"];
 }
