@@ -4,11 +4,11 @@ import {
   type AccessRule,
   AccessRules,
   type AccessTable,
-  faultOfIdentity,
   isSuper,
   parseAccess,
   parseStores,
   type Permit,
+  regionTemplate,
   StoreGuard,
   storesPath,
   type Verb,
@@ -129,16 +129,17 @@ export function auditWrites(
 
 /**
  * Checks whether a caller with these identities may perform an action, and reports the matching
- * rule.
+ * rule. `regions` are those for which a template stands.
  */
 export function testAccess(
   table: AccessTable | undefined,
   identities: readonly string[],
   verb: Verb,
   path: string,
+  regions: readonly string[] = [],
 ): AccessAnswer {
   if (table === undefined || isSuper(identities)) return { permitted: true };
-  const by = new AccessRules(table).explain(identities, verb, path);
+  const by = new AccessRules(table, regions).explain(identities, verb, path);
   return by === undefined ? { permitted: false } : { permitted: true, by };
 }
 
@@ -146,15 +147,16 @@ export function testAccess(
 export async function judgeAccess(
   client: TableClient,
   question: AccessQuestion,
+  regions: readonly string[],
 ): Promise<AccessVerdict> {
   const table = await accessTable(client);
   const isOpen = table === undefined;
   const byRules = {
-    ...testAccess(table, question.identities, question.verb, question.path),
+    ...testAccess(table, question.identities, question.verb, question.path, regions),
     isOpen,
   };
   try {
-    const denial = await denialByStores(client, table, question);
+    const denial = await denialByStores(client, new AccessRules(table, regions), question);
     return denial === undefined ? byRules : { permitted: false, isOpen, denial };
   } catch (error) {
     if (!(error instanceof MeridianError) || error.code !== "PERMISSION_DENIED") throw error;
@@ -165,13 +167,13 @@ export async function judgeAccess(
 /** Describes why a store denies a caller what the rules permit; undefined if none does. */
 async function denialByStores(
   client: TableClient,
-  table: AccessTable | undefined,
+  rules: AccessRules,
   { identities, verb, path }: AccessQuestion,
 ): Promise<string | undefined> {
   const stores = parseStores((await readTable(client, storesPath, {}))?.text ?? "[]");
   if (typeof stores === "string")
     throw new MeridianError("UNSUPPORTED", `${stores}: upgrade this program`);
-  const guard = new StoreGuard(stores, table);
+  const guard = new StoreGuard(stores, rules);
   const secret = verb === "read" ? guard.refuseSecret(identities, path) : undefined;
   return (guard.refuse(identities, verb, path) ?? secret)?.message;
 }
@@ -180,8 +182,12 @@ async function denialByStores(
  * Lists the permissions at a path. Empty if there are no rules, in which case every caller has full
  * access.
  */
-export function whoMay(table: AccessTable | undefined, path: string): readonly Permit[] {
-  return table === undefined ? [] : new AccessRules(table).who(path);
+export function whoMay(
+  table: AccessTable | undefined,
+  path: string,
+  regions: readonly string[] = [],
+): readonly Permit[] {
+  return table === undefined ? [] : new AccessRules(table, regions).who(path);
 }
 
 /** Name of an identity's personal role. */
@@ -197,8 +203,6 @@ export function ownRole(identity: string): string {
 }
 
 function granted(table: AccessTable, { identity, role, rule }: Grant): AccessTable {
-  const fault = faultOfIdentity(identity) ?? faultOfNames(identity, rule?.regions);
-  if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
   const name = role ?? ownRole(identity);
   const rules = rulesOf(table, name);
   if (rule === undefined && rules === undefined) {
@@ -219,19 +223,11 @@ function granted(table: AccessTable, { identity, role, rule }: Grant): AccessTab
   return { ...table, roles, bindings: bound(table.bindings, name, identity) };
 }
 
-/** Reports identity and region names that the table accepts but that can never match a caller. */
-function faultOfNames(identity: string, regions: readonly string[] = []): string | undefined {
-  if (/,\s*(?:meridian:|user:|group:|anyone$)/.test(identity)) {
-    return `"${identity}" names several identities; grant to each one separately`;
-  }
-  const wrong = regions.find((region) => !/^[a-z0-9][a-z0-9._-]*$/.test(region));
-  if (wrong === undefined) return undefined;
-  return `region names must be lowercase, such as eu-west; found "${wrong}"`;
-}
-
 /** Adds a rule, merging its verbs into an existing rule with the same prefix and regions. */
-function merged(rules: readonly AccessRule[], rule: AccessRule): readonly AccessRule[] {
-  const known = rules.find((each) => isAlike(each, rule));
+function merged(rules: readonly AccessRule[], given: AccessRule): readonly AccessRule[] {
+  const isTemplate = given.prefix.includes(regionTemplate);
+  const rule: AccessRule = isTemplate ? { ...given, template: true } : given;
+  const known = rules.find((each) => isAlike(each, rule) && each.template === rule.template);
   if (known === undefined) return [...rules, rule];
   const verbs = [...new Set([...known.verbs, ...rule.verbs])];
   return rules.map((each) => (each === known ? { ...each, verbs } : each));

@@ -85,12 +85,16 @@ export { lockoutByName, lockoutBySerial } from "./lockout.ts";
 export { type MemberLag, memberLags } from "./member-lag.ts";
 export {
   awaitEnforcement,
+  awaitEntry,
+  changeQuota,
   enforcementMs,
+  type EnforcementWait,
+  type QuotaBounds,
   type QuotaChange,
   removeKnownQuota,
-  replaceQuota,
   uncoveredZones,
 } from "./quota-changes.ts";
+export { confirmationMs, unconfirmedRegions } from "./withdrawal.ts";
 export { storeRecords } from "./store-records.ts";
 export {
   type ContentNode,

@@ -1,7 +1,15 @@
 import { type Directory, originsOf } from "@meridian/client/rules";
+import { expandPrefix, quotasInForce } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
-import { putQuota, type Quota, type QuotaClient, quotas, removeQuota } from "./quota-table.ts";
+import {
+  editQuotas,
+  type Quota,
+  type QuotaClient,
+  quotas,
+  removeQuota,
+  withQuota,
+} from "./quota-table.ts";
 import { notEnforcing, type QuotaUsageOptions } from "./quota-usage.ts";
 
 /** The quotas after a change, and the one that it has replaced. */
@@ -24,14 +32,48 @@ export interface EnforcementWait extends QuotaUsageOptions {
 export const enforcementMs = 10_000;
 const pollMs = 100;
 
-/** Like `putQuota`, but also returns the quota that it has replaced. */
-export async function replaceQuota(client: QuotaClient, quota: Quota): Promise<QuotaChange> {
-  if (quota.path.includes("{region}")) {
-    const message = `a quota has no template: set one for each region, instead of ${quota.path}`;
+/** New bounds of a quota. One that is absent stays as it is, and `Infinity` lifts one. */
+export type QuotaBounds = Omit<Quota, "template">;
+
+/**
+ * Changes the given bounds of a path's quota. A region's path starts with those of its template.
+ * Rejects with the same errors as `putQuota`.
+ */
+export async function changeQuota(
+  client: QuotaClient,
+  { path, nodesMax, bytesMax }: QuotaBounds,
+  regions: readonly string[],
+): Promise<QuotaChange> {
+  let before: Quota | undefined;
+  const table = await editQuotas(client, {}, (known) => {
+    before = [...known, ...quotasInForce(known, regions)].find((it) => it.path === path);
+    const quota = {
+      path,
+      nodesMax: boundOf(nodesMax ?? before?.nodesMax),
+      bytesMax: boundOf(bytesMax ?? before?.bytesMax),
+    };
+    if ((quota.nodesMax ?? quota.bytesMax) !== undefined) return withQuota(known, quota);
+    const message = `${path} would have no bound left: set one, or remove the quota`;
     throw new MeridianError("BAD_ARGUMENTS", message);
-  }
-  const before = (await quotas(client)).find(({ path }) => path === quota.path);
-  return { before, quotas: await putQuota(client, quota) };
+  });
+  return { before, quotas: table };
+}
+
+function boundOf(bound: number | undefined): number | undefined {
+  return bound === Infinity ? undefined : bound;
+}
+
+/** Like `awaitEnforcement`, for each quota in force that the entry at a path stands for. */
+export async function awaitEntry(
+  table: readonly Quota[],
+  path: string,
+  wait: EnforcementWait,
+): Promise<readonly string[]> {
+  const { regions } = wait.directory;
+  const paths = expandPrefix(path, regions);
+  const meant = quotasInForce(table, regions).filter((quota) => paths.includes(quota.path));
+  const late = await Promise.all(meant.map((quota) => awaitEnforcement(quota, wait)));
+  return [...new Set(late.flat())];
 }
 
 /** Like `removeQuota`, but rejects with NO_NODE if the path has no quota. */
@@ -63,9 +105,10 @@ export async function awaitEnforcement(
 
 /** The zones below a quota's path that other clusters write, where its count is not exact. */
 export function uncoveredZones(path: string, directory: Directory): readonly string[] {
-  const own = originsOf(directory.zones.policyOf(path), directory).join();
-  const apart = directory.zones
-    .zonesBelow(path, directory.regions)
-    .filter((zone) => originsOf(zone, directory).join() !== own);
+  const apart = expandPrefix(path, directory.regions).flatMap((root) => {
+    const own = originsOf(directory.zones.policyOf(root), directory).join();
+    const below = directory.zones.zonesBelow(root, directory.regions);
+    return below.filter((zone) => originsOf(zone, directory).join() !== own);
+  });
   return [...new Set(apart.map(({ prefix }) => prefix))];
 }

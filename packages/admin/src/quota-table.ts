@@ -1,3 +1,5 @@
+import { regionTemplate } from "@meridian/tree";
+
 import {
   editTable,
   readTable,
@@ -16,6 +18,8 @@ export interface Quota {
   readonly nodesMax?: number | undefined;
   /** Maximum total size of data and paths, in bytes. Unlimited if absent. */
   readonly bytesMax?: number | undefined;
+  /** Whether `{region}` in the path stands for each region. `putQuota` sets it. */
+  readonly template?: true;
 }
 
 /** A client that reads and writes the quota table. */
@@ -43,12 +47,14 @@ export function putQuota(
   quota: Quota,
   options: QuotaCallOptions = {},
 ): Promise<readonly Quota[]> {
-  return edit(client, options, (known) => {
-    const others = known.filter(({ path }) => path !== quota.path);
-    return known.length === others.length
-      ? [...known, quota]
-      : known.map((other) => (other.path === quota.path ? quota : other));
-  });
+  return editQuotas(client, options, (known) => withQuota(known, quota));
+}
+
+/** Returns a table in which a quota replaces that of its path, or else is the last. */
+export function withQuota(known: readonly Quota[], given: Quota): readonly Quota[] {
+  const quota: Quota = given.path.includes(regionTemplate) ? { ...given, template: true } : given;
+  const at = known.findIndex(({ path }) => path === quota.path);
+  return at === -1 ? [...known, quota] : known.with(at, quota);
 }
 
 /** Removes the quota for a path, if there is one. Rejects with the same errors as `putQuota`. */
@@ -57,7 +63,7 @@ export function removeQuota(
   path: string,
   options: QuotaCallOptions = {},
 ): Promise<readonly Quota[]> {
-  return edit(client, options, (known) => known.filter((quota) => quota.path !== path));
+  return editQuotas(client, options, (known) => known.filter((quota) => quota.path !== path));
 }
 
 function quotasIn(node: TableNode | undefined): readonly Quota[] {
@@ -65,7 +71,8 @@ function quotasIn(node: TableNode | undefined): readonly Quota[] {
   return node === undefined || node.text === "" ? [] : (JSON.parse(node.text) as readonly Quota[]);
 }
 
-async function edit(
+/** Replaces the table by compare-and-set, and returns it. */
+export async function editQuotas(
   client: QuotaClient,
   options: QuotaCallOptions,
   change: (known: readonly Quota[]) => readonly Quota[],

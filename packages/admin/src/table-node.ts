@@ -15,7 +15,7 @@ export interface TableClient {
 export interface TableNode {
   readonly data: Uint8Array;
   readonly text: string;
-  readonly stat: { readonly version: number };
+  readonly stat: { readonly version: number; readonly mzxid: number };
 }
 
 /** Deadline and abort signal for a table operation. */

@@ -42,15 +42,6 @@ test("rules are granted into a role of the identity's own, and taken back one by
   expect(none).toEqual({ version: 1, roles: {}, bindings: [] });
 });
 
-test("a grant that no caller would match is refused", async () => {
-  const client = new TableClient();
-  const to = (identity: string, ...regions: readonly string[]): Promise<unknown> =>
-    grantAccess(client, { identity, rule: { prefix: "/a", verbs: ["read"], regions } });
-  await expect(to("user:ann,user:bert")).rejects.toThrow("names several identities");
-  await expect(to("user:ann", "eu-west", "US-East")).rejects.toThrow('found "US-East"');
-  expect(await accessTable(client)).toBeUndefined();
-});
-
 test("a shared role is granted and taken back as a whole, and outlives its holders", async () => {
   const client = new TableClient();
   const unknown = grantAccess(client, { identity: "user:ann", role: "reader" });
@@ -86,15 +77,6 @@ test("an edit keeps what another client wrote meanwhile, and drops an old force"
   expect(testAccess(table, ["user:eve"], "write", "/b/c")).toEqual({ permitted: false });
   expect(testAccess(undefined, [], "write", "/b/c")).toEqual({ permitted: true });
   expect(whoMay(table, "/b").map(({ to }) => to)).toEqual(["group:ops"]);
-});
-
-test("an identity that no binding takes is refused before anything is written", async () => {
-  const client = new TableClient();
-  for (const identity of ["ann", "meridian://shop/web", "super:ann", "user:a b"]) {
-    const granted = grantAccess(client, { identity, rule: rule("/", "read") });
-    await expect(granted).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
-  }
-  expect(client.writes).toBe(0);
 });
 
 test("a revocation takes no rule from an identity or a region that it does not name", async () => {

@@ -44,7 +44,9 @@ test("the home of one region in a template can move, within the residency", () =
 });
 
 test("a path that is neither a zone nor one of a template is refused with what can move", () => {
-  expect(refusal("/users/mars", "apac")).toMatch(/one zone per region, but mars is not a region/);
+  expect(refusal("/users/mars", "apac")).toMatch(
+    /one zone per region, but there is no region mars/,
+  );
   expect(refusal("/users", "apac")).toMatch(/no zone \/users, only .*such as \/users\/apac/);
   expect(refusal("/users/{region}", "apac")).toMatch(/depends on the path.*\/users\/apac/);
   expect(refusal("/users/apac/ada", "us-west")).toMatch(
@@ -60,6 +62,6 @@ test("a path that is neither a zone nor one of a template is refused with what c
 
 test("a platform without regions says so, instead of listing them", () => {
   expect(() => movableZone(table, "/users/us-west", "mars", [])).toThrow(
-    /there is no region mars; no region has a cluster$/,
+    /there is no region mars; there are none$/,
   );
 });

@@ -20,6 +20,7 @@ import {
   type SessionLimits,
   SessionService,
   type TopologyNode,
+  sitesOf,
   topologyResponse,
   topologyWith,
 } from "@meridian/serving";
@@ -358,7 +359,8 @@ export class EdgeObserver implements ServingNode {
     const isFirst = seed.afterPath === "";
     this.#copied = { id: seed.copy, parts: isFirst ? 1 : this.#copied.parts + 1 };
     if (isFirst || this.#next === undefined) {
-      const tree = Tree.mirrorOf(cluster, incarnation, this.#options.region);
+      const { regional } = sitesOf(this.#options.topology, []);
+      const tree = Tree.mirrorOf(cluster, incarnation, this.#options.region, regional);
       const parts = this.#choice.chosen;
       const freshness = new Freshness(this.#options.clock);
       this.#next = { cluster, incarnation, tree, freshness, index: 0, parts };

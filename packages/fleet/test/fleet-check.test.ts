@@ -122,3 +122,18 @@ test("a name that matches nothing is refused for members too, whatever their dat
   const text = fleetWith(`sets: { eu: { ${limit("user:*")} } }`);
   expect(await refused(text)).toEqual(["6 sets.eu.limits.callers.user:*"]);
 });
+
+test("a zone with a wildcard, a stray template or an unknown priority is refused", async () => {
+  const text = fleetWith(
+    "zones:",
+    "  - { prefix: /, consistency: strict }",
+    '  - { prefix: "/patients/*", consistency: regional, home: eu, residency: [eu] }',
+    '  - { prefix: "/teams/{region}", consistency: regional, home: eu }',
+    "  - { prefix: /votes, consistency: eventual, conflict: region-priority, priority: [ue] }",
+  );
+  expect(await refused(text)).toEqual([
+    "8 zones[1].prefix",
+    "9 zones[2].prefix",
+    "10 zones[3].priority",
+  ]);
+});

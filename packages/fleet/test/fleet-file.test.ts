@@ -67,7 +67,7 @@ test("a zone that the fleet cannot keep is refused at its line", () => {
   const wrong = `${text}${zones}consistency: regional, home: mars }\n`;
   const line = wrong.split("\n").length - 1;
   expect(() => parseFleet("fleet.yaml", wrong)).toThrow(
-    new RegExp(`^fleet\\.yaml:${line}:\\d+: zones\\[1\\]\\.home: unknown region mars`),
+    new RegExp(`^fleet\\.yaml:${line}:\\d+: zones\\[1\\]\\.home: there is no region mars`),
   );
 });
 

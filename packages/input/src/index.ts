@@ -43,4 +43,3 @@ export {
   retentionText,
 } from "./text/retention.ts";
 export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";
-export { wildcardAdvice } from "./text/wildcard.ts";

@@ -8,11 +8,14 @@ import {
 } from "@meridian/admin";
 import type { ManagementHandlers } from "@meridian/transport";
 import {
+  accessPath,
+  type AccessRule,
+  AccessRules,
   type AccessTable,
-  faultOfIdentity,
   isLockout,
   isSuper,
-  isWithin,
+  unmatchedIdentity,
+  unmatchedVerb,
   validatePath,
   type Verb,
   verbs,
@@ -27,6 +30,7 @@ import {
 } from "@meridian/wire";
 import type { TreeContext } from "./admin-context.ts";
 import { CallerTree } from "./caller-tree.ts";
+import { awaitWithdrawal } from "./withdrawals.ts";
 
 /** The Admin service's methods for access rules. */
 export function accessMethods(
@@ -38,7 +42,9 @@ export function accessMethods(
   return {
     async getAccessRules({ path, options }, caller) {
       if (path !== "") checkPath(path);
-      return policyOf(await accessTable(new CallerTree(context, caller, options)), path);
+      const tree = new CallerTree(context, caller, options);
+      const rules = new AccessRules(await accessTable(tree), tree.directory.regions);
+      return policyOf(rules.table, path === "" ? undefined : (rule) => rules.covers(rule, path));
     },
     async grantAccess(request, caller) {
       const { rule, role, force, options } = request;
@@ -46,12 +52,20 @@ export function accessMethods(
         throw new MeridianError("BAD_ARGUMENTS", "a grant needs a role, or a rule with verbs");
       }
       const tree = new CallerTree(context, caller, options);
-      return policyOf(await grantAccess(tree, grantOf(request), { force }).catch(blockLockout));
+      // The first rule withdraws the access of every other caller.
+      const isFirst = (await accessTable(tree)) === undefined;
+      const table = await grantAccess(tree, grantOf(request), { force }).catch(blockLockout);
+      const unconfirmed = isFirst ? await awaitWithdrawal(context, caller, accessPath) : [];
+      return { ...policyOf(table), unconfirmed };
     },
     async revokeAccess(request, caller) {
       const { force, options } = request;
       const tree = new CallerTree(context, caller, options);
-      return policyOf(await revokeAccess(tree, grantOf(request), { force }).catch(blockLockout));
+      const table = await revokeAccess(tree, grantOf(request), { force }).catch(blockLockout);
+      return {
+        ...policyOf(table),
+        unconfirmed: await awaitWithdrawal(context, caller, accessPath),
+      };
     },
     async auditWrites({ paths, options }, caller) {
       const tree = new CallerTree(context, caller, options);
@@ -61,10 +75,8 @@ export function accessMethods(
       checkPath(path);
       identities.forEach(checkIdentity);
       const question = { identities, verb: verbOf(verb), path };
-      const { by, ...verdict } = await judgeAccess(
-        new CallerTree(context, caller, options),
-        question,
-      );
+      const tree = new CallerTree(context, caller, options);
+      const { by, ...verdict } = await judgeAccess(tree, question, tree.directory.regions);
       return { ...verdict, by: by && { name: by.role, rules: [by.rule], identities: [by.to] } };
     },
   };
@@ -82,13 +94,16 @@ function grantOf({ identity, role, rule }: IChangeAccessRequest): Grant {
   };
 }
 
-/** With `path`, the roles have only the rules that cover it. */
-function policyOf(table: AccessTable | undefined, path = ""): Encodable<IAccessPolicy> {
+/** With `isShown`, the roles have only the rules that pass it. */
+function policyOf(
+  table: AccessTable | undefined,
+  isShown?: (rule: AccessRule) => boolean,
+): Encodable<IAccessPolicy> {
   if (table === undefined) return { isOpen: true };
   const roles = Object.entries(table.roles).flatMap(([name, all]) => {
-    const rules = all.filter(({ prefix }) => path === "" || isWithin(path, prefix));
+    const rules = isShown ? all.filter(isShown) : all;
     const identities = table.bindings.flatMap(({ role, to }) => (role === name ? to : []));
-    return path === "" || rules.length > 0 ? [{ name, rules, identities }] : [];
+    return isShown === undefined || rules.length > 0 ? [{ name, rules, identities }] : [];
   });
   const groups = Object.entries(table.groups ?? {}).map(([name, identities]) => {
     return { name, identities };
@@ -98,9 +113,9 @@ function policyOf(table: AccessTable | undefined, path = ""): Encodable<IAccessP
 }
 
 function verbOf(text: string): Verb {
-  const verb = verbs.find((it) => it === text);
-  if (verb !== undefined) return verb;
-  throw new MeridianError("BAD_ARGUMENTS", `unknown verb "${text}"; use ${verbs.join(", ")}`);
+  const fault = unmatchedVerb(text);
+  if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
+  return text as Verb;
 }
 
 /** The tree calls a lockout a bad argument, but the request is well formed. */
@@ -111,7 +126,7 @@ function blockLockout(error: unknown): never {
 }
 
 function checkIdentity(identity: string): void {
-  const fault = isSuper([identity]) ? undefined : faultOfIdentity(identity);
+  const fault = isSuper([identity]) ? undefined : unmatchedIdentity(identity, { wildcards: true });
   if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
 }
 

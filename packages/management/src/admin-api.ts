@@ -5,7 +5,10 @@ import {
   managementMethods,
   type OverviewHandlers,
   type Services,
+  type StoreHandlers,
+  type ZoneHandlers,
 } from "@meridian/transport";
+import { restrictsMore, zonesPath } from "@meridian/zones";
 import type { AdminContext, TreeContext } from "./admin-context.ts";
 import { guardedZones } from "./cut-off.ts";
 import { referralFor } from "./referrals.ts";
@@ -24,9 +27,39 @@ export function withAdminApi(
   const referral: typeof admin.referral = (method) => referralFor(method, context);
   const standing = { ...context, node, startedAtMs: context.clock.nowMs() };
   const zones = admin.zones && { zones: guardedZones(admin.zones, standing) };
-  const management = coordination && { management: lazyManagement({ ...standing, coordination }) };
+  const withTree = coordination && { ...standing, coordination };
+  const ofTables = withTree && {
+    management: lazyManagement(withTree),
+    ...(zones && { zones: confirmingZones(zones.zones, withTree) }),
+    ...(admin.stores && { stores: confirmingStores(admin.stores, withTree) }),
+  };
   const overview = lazyOverview(standing);
-  return { ...services, admin: { ...admin, ...zones, ...management, overview, referral } };
+  return { ...services, admin: { ...admin, ...zones, ...ofTables, overview, referral } };
+}
+
+/** A narrower residency or edge policy withdraws access, as a revoked rule does. */
+function confirmingZones(zones: ZoneHandlers, context: TreeContext): ZoneHandlers {
+  return {
+    ...zones,
+    async put(request, caller) {
+      const plan = await zones.put(request, caller);
+      if (!restrictsMore(plan.before, plan.after)) return plan;
+      const { awaitWithdrawal } = await import("./withdrawals.ts");
+      return { ...plan, unconfirmed: await awaitWithdrawal(context, caller, zonesPath) };
+    },
+  };
+}
+
+/** A store's `allow` and its own TLS also bind at nodes without a door for it, such as edges. */
+function confirmingStores(stores: StoreHandlers, context: TreeContext): StoreHandlers {
+  return {
+    ...stores,
+    async set(request, caller) {
+      const store = await stores.set(request, caller);
+      if (!request.fields.some((field) => /^(?:allow|own_?tls)/i.test(field))) return store;
+      return await (await import("./withdrawals.ts")).withUnconfirmed(context, caller, store);
+    },
+  };
 }
 
 // Most nodes never receive these calls, so their code is loaded on the first one.

@@ -1,10 +1,10 @@
 import {
-  awaitEnforcement,
+  awaitEntry,
+  changeQuota,
   enforcementMs,
   quotaUsages,
   type QuotaUsageOptions,
   removeKnownQuota,
-  replaceQuota,
   uncoveredZones,
 } from "@meridian/admin";
 import { addressFor, sleep } from "@meridian/serving";
@@ -32,14 +32,17 @@ export function quotaMethods(
       });
       return { quotas, unreachable: found.unreachable };
     },
-    async setQuota({ quota: given, waitMs, options }, caller) {
+    async setQuota({ quota: given, liftNodes, liftBytes, waitMs, options }, caller) {
       if (given === undefined) throw new MeridianError("BAD_ARGUMENTS", "quota is required");
-      const { path, nodesMax, bytesMax } = given;
-      const quota = { path, nodesMax: nodesMax || undefined, bytesMax: bytesMax || undefined };
+      const { path } = given;
+      const nodesMax = boundOf(given.nodesMax, liftNodes);
+      const bytesMax = boundOf(given.bytesMax, liftBytes);
+      if ((nodesMax ?? bytesMax) === undefined)
+        throw new MeridianError("BAD_ARGUMENTS", "set or lift nodes_max, bytes_max or both");
       const tree = new CallerTree(context, caller, options);
-      const change = await replaceQuota(tree, quota);
       const { directory } = tree;
-      const notEnforcedBy = await awaitEnforcement(quota, {
+      const change = await changeQuota(tree, { path, nodesMax, bytesMax }, directory.regions);
+      const notEnforcedBy = await awaitEntry(change.quotas, path, {
         ...askingAs(context, caller),
         topology: { nodes: topology() },
         directory,
@@ -53,6 +56,12 @@ export function quotaMethods(
       return { quotas: await removeKnownQuota(new CallerTree(context, caller, options), path) };
     },
   };
+}
+
+function boundOf(bound: number, isLifted: boolean): number | undefined {
+  if (!isLifted) return bound || undefined;
+  if (bound === 0) return Infinity;
+  throw new MeridianError("BAD_ARGUMENTS", "a bound cannot be both set and lifted");
 }
 
 /** A member reports only the quotas that its caller may read, so it must see the real caller. */

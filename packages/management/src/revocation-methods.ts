@@ -8,11 +8,12 @@ import {
   revokeCertificate,
 } from "@meridian/admin";
 import { type Caller, type ManagementHandlers, parseIdentity } from "@meridian/transport";
-import { serialTarget } from "@meridian/tree";
+import { revocationsPath, serialTarget, unmatchedIdentity } from "@meridian/tree";
 import { blocked } from "@meridian/wire";
 import type { TreeContext } from "./admin-context.ts";
 import { requireAdmin } from "./admin-role.ts";
 import { CallerTree } from "./caller-tree.ts";
+import { awaitWithdrawal } from "./withdrawals.ts";
 
 /** The Admin service's methods for revoked certificates. */
 export function revocationMethods(
@@ -31,7 +32,8 @@ export function revocationMethods(
       const atMs = Math.floor(context.clock.wallMs());
       const entry = revocationOf({ target, atMs, reason: reason || undefined, force });
       const list = await revokeCertificate(new CallerTree(context, caller, options), entry);
-      return { revocations: list, unchecked };
+      const unconfirmed = await awaitWithdrawal(context, caller, revocationsPath);
+      return { revocations: list, unchecked, unconfirmed };
     },
     async reinstateCertificate({ target, options }, caller) {
       const tree = new CallerTree(context, caller, options);
@@ -62,9 +64,11 @@ async function obstacleTo(
       onUnchecked: (node) => unchecked.push(node),
     });
   }
-  const { platform = identity.platform } = caller.identity ?? {};
-  if (platform !== identity.platform) {
-    return `${target} matches no certificate of platform ${platform}: correct its name`;
-  }
+  // The tree takes a node's identity only by force, and then does not check its platform.
+  const fault = unmatchedIdentity(target, {
+    wildcards: false,
+    platform: caller.identity?.platform,
+  });
+  if (fault !== undefined) return `${fault}; correct the name`;
   return identity.role === "node" ? lockoutByName(identity.name, topology()) : undefined;
 }

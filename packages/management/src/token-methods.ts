@@ -13,6 +13,7 @@ import {
 import type { TreeContext } from "./admin-context.ts";
 import { requireAdmin } from "./admin-role.ts";
 import { CallerTree } from "./caller-tree.ts";
+import { awaitWithdrawal } from "./withdrawals.ts";
 
 const tokensMax = 1_000;
 const groupsMax = 16;
@@ -55,7 +56,8 @@ export function tokenMethods(
         if (others.length < known.length) return others;
         throw new MeridianError("NO_NODE", `the platform has issued no bearer token ${name}`);
       });
-      return { tokens: left.map(viewOf) };
+      const unconfirmed = await awaitWithdrawal(context, caller, tokensPath);
+      return { tokens: left.map(viewOf), unconfirmed };
     },
   };
 }

@@ -4,6 +4,7 @@ import { hasCode } from "@meridian/input";
 
 import { forEachInFlight } from "./in-flight.ts";
 import { atPresentHomes } from "./restore/homes.ts";
+import { withAcceptedEntries } from "./restore/refused-entries.ts";
 import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
 import type { Unrestored } from "./restore/table.ts";
 import { keepingRootsUnset } from "./restore/unset-roots.ts";
@@ -81,14 +82,23 @@ export async function restoreBackup(
     data.filter((node) => !left.has(node.path)),
   );
   const others = await withStoreQuotas(meridian, values.nodes);
-  const rest = await restoreGuarded(meridian, others, onProgress, { gaps, roots: zones.roots });
+  const accepted = await withAcceptedEntries(meridian, others);
+  const rest = await restoreGuarded(meridian, accepted.nodes, onProgress, {
+    gaps,
+    roots: zones.roots,
+  });
   return {
     ...rest,
     changed: zones.changed + rest.changed,
     unchanged: zones.unchanged + rest.unchanged + zones.nodes.length - data.length,
     refused: [...homes.refused, ...zones.refused, ...refused, ...values.refused, ...rest.refused],
     kept,
-    unrestored: [...zones.unrestored, ...homes.unrestored, ...(await keptLists(meridian, others))],
+    unrestored: [
+      ...zones.unrestored,
+      ...homes.unrestored,
+      ...accepted.unrestored,
+      ...(await keptLists(meridian, others)),
+    ],
   };
 }
 

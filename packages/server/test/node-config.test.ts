@@ -190,11 +190,11 @@ test("a zone that needs regions which are not there is refused where it says so"
     `  - { prefix: /a, consistency: regional, ${settings} }\n`;
   expect(problems(zone("home: mars"))).toEqual([
     expect.stringMatching(
-      /^node\.yaml:\d+:\d+: zones\[1\]\.home: unknown region mars; this configuration has/,
+      /^node\.yaml:\d+:\d+: zones\[1\]\.home: there is no region mars; the regions are/,
     ),
   ]);
   expect(problems(zone("home: us-west, replicate: [mars]")).join()).toContain(
-    "zones[1].replicate: unknown region mars",
+    "zones[1].replicate: there is no region mars",
   );
   expect(problems(zone("home: us-west, acks: 3")).join()).toContain(
     "zones[1].acks: exceeds the number",
@@ -206,7 +206,7 @@ test("a residency that the nodes cannot keep is refused where it stands", () => 
     `${valid}zones:\n  - { prefix: /, consistency: regional, home: us-west }\n` +
     `  - { prefix: /a, consistency: regional, home: us-west, residency: [${residency}] }\n`;
   expect(problems(zone("us-west"))).toEqual([]);
-  expect(problems(zone("us-west, apac")).join()).toContain("unknown region apac");
+  expect(problems(zone("us-west, apac")).join()).toContain("there is no region apac");
   expect(problems(zone("apac")).join()).toContain("excludes the home, us-west");
 });
 

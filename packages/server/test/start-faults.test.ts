@@ -119,3 +119,12 @@ test("a node whose certificate has no identity needs a mapping, or `allowAll`", 
   await open({ allowAll: true });
   await expect(open({ identities, allowAll: true })).rejects.toThrow("tls.allowAll: contradicts");
 });
+
+test("a zone with a wildcard founds no platform, and keeps no node with data from starting", () => {
+  const zones = ["/", "/patients/*"].map((prefix) => {
+    return { prefix, consistency: "regional", home: "eu" };
+  });
+  expect(() => read({ zones })).toThrow("zones[1].prefix: * is no wildcard");
+  mkdirSync(join(folder, "data", "log"), { recursive: true });
+  expect(read({ zones }).zones).toHaveLength(2);
+});

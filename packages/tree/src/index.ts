@@ -3,7 +3,6 @@ export {
   type AccessBinding,
   type AccessRule,
   type AccessTable,
-  faultOfIdentity,
   parseAccess,
   systemPath,
   type Verb,
@@ -102,7 +101,7 @@ export {
 export { isLockout } from "./access/access-check.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";
-export { parseQuotas, type Quota } from "./quotas/quota-table.ts";
+export { parseQuotas, type Quota, quotasInForce } from "./quotas/quota-table.ts";
 export type {
   Applied,
   Attached,
@@ -219,6 +218,8 @@ export {
   parseZones,
   quotasPath,
   regionTemplate,
+  restrictsMore,
+  strayTemplates,
   tablesPath,
   unmatchedPath,
   unmatchedRegion,
@@ -236,6 +237,7 @@ export {
   storesPath,
 } from "./stores/store-table.ts";
 export { isOfServer, type Writer } from "./records/record-write.ts";
+export type { Surroundings } from "./records/unmatched-entries.ts";
 export { markersOf, recordAt, systemRecords } from "./records/records.ts";
 export {
   type AutoCompaction,

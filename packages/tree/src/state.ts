@@ -29,7 +29,7 @@ import { SessionTable } from "./sessions/session-table.ts";
 import { switchStores } from "./stores/store-move.ts";
 import { Stores } from "./stores/stores.ts";
 import { withLeases } from "./values/lease-records.ts";
-import { switchQuotas } from "./quotas/quota-switch.ts";
+import { refillQuotas, switchQuotas } from "./quotas/quota-switch.ts";
 import { ZoneChanges } from "./zones/zone-changes.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
@@ -125,6 +125,8 @@ export class State {
   appliedIndex = 0;
   /** Region of an edge, which may differ from that of the cluster it follows. */
   edgeRegion: string | undefined;
+  /** At an edge: the regions with a cluster, by its configuration. */
+  configuredRegions: readonly string[] = [];
   /**
    * Last index whose log entry may hold data that is not allowed in this region; 0 if there is
    * none.
@@ -205,6 +207,22 @@ export class State {
     return this.regionList.length === 0 ? regions : regions.filter((name) => !this.isRemoved(name));
   }
 
+  /** The regions for which `{region}` stands in an access rule. */
+  get namedRegions(): readonly string[] {
+    if (this.founding !== undefined) return this.regions;
+    const listed = this.regionList.flatMap(({ region, voters }) => (voters ? [] : region));
+    return [...new Set([...this.configuredRegions, ...listed])].filter((it) => !this.isRemoved(it));
+  }
+
+  /** Makes the templates in rules and quotas follow a change of the regions. */
+  refillTemplates(): void {
+    refillQuotas(this);
+    if (this.rules === undefined || String(this.rules.regions) === String(this.namedRegions))
+      return;
+    this.readAccess();
+    this.stores.review();
+  }
+
   isRemoved(region: string): boolean {
     return stateIn(this.regionList, region) === "removed";
   }
@@ -269,7 +287,7 @@ export class State {
 
   /** Reads the records that decide which callers are served. */
   readAccess(): void {
-    this.rules = rulesInForce(this.nodes);
+    this.rules = rulesInForce(this);
     this.isUnconfirmed = this.nodes.get(unconfirmedPath) !== undefined;
   }
 
@@ -341,6 +359,7 @@ export class State {
     if (this.zones !== zones && this.founding !== undefined) switchStores(this, zones, draft);
     this.handovers.note(zones, positions);
     this.#reviewCopies(zones);
+    if (draft.regionsChanged) this.refillTemplates();
     return endsHistory;
   }
 

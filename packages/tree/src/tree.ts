@@ -8,6 +8,7 @@ import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
+import type { Surroundings } from "./records/unmatched-entries.ts";
 import type { TreeOptions } from "./tree-options.ts";
 import { isTight } from "./quotas/quota-meter.ts";
 import { importSealedHistory, type SealedHistoryImport } from "./earlier/sealed-history.ts";
@@ -88,12 +89,18 @@ export class Tree extends PlacementView {
   /**
    * Creates an empty mirror of a cluster's view, for an edge in `region`. `mirrorSeed` fills it.
    * Then `mirror` applies each transaction once, in order, and `mirrorProgress` records the
-   * position reached.
+   * position reached. `regions` are those with a cluster, by the edge's configuration.
    */
-  static mirrorOf(cluster: string, incarnation: number, region: string = cluster): Tree {
+  static mirrorOf(
+    cluster: string,
+    incarnation: number,
+    region: string = cluster,
+    regions: readonly string[] = [],
+  ): Tree {
     const tree = new Tree({ incarnation });
     tree.#state.cluster = cluster;
     tree.#state.edgeRegion = region;
+    tree.#state.configuredRegions = regions;
     tree.#state.nodes.insert(Znode.blank("/"));
     return tree;
   }
@@ -166,8 +173,12 @@ export class Tree extends PlacementView {
   }
 
   /** Returns the refusal of a write that would damage a record below `/meridian`. */
-  refuseRecordWrite(operation: Operation, writer: Writer): RecordRefusal | undefined {
-    return refuseRecordWrite(this.#state, operation, writer);
+  refuseRecordWrite(
+    operation: Operation,
+    writer: Writer,
+    surroundings?: Surroundings,
+  ): RecordRefusal | undefined {
+    return refuseRecordWrite(this.#state, operation, writer, surroundings);
   }
 
   /** Whether a write might exceed a quota now, without false negatives. `foresee` is exact. */

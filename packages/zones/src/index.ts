@@ -55,8 +55,7 @@ export {
   type ValueType,
 } from "./misreadings.ts";
 export { misspeltRegion } from "./misspelt-region.ts";
-export { unmatchedPath, unmatchedRegion } from "./names.ts";
-export { noSuchRegion } from "./no-such-region.ts";
+export { unmatchedHome, unmatchedPath, unmatchedRegion } from "./names.ts";
 export { globalCluster, type Ownership, type ZonePolicy } from "./ownership.ts";
 export {
   areNested,
@@ -92,9 +91,10 @@ export {
 } from "./placement/placement.ts";
 export { changesBetween, type RecentChanges, recentChanges } from "./placement/recent-changes.ts";
 export { type ChangedRange, concernsData, partedTemplates, planChange } from "./planner.ts";
-export { mayHold } from "./residency.ts";
+export { mayHold, restrictsMore } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
+export { strayTemplates } from "./template-shapes.ts";
 export { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 export {
   groupOf,

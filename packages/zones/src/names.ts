@@ -1,5 +1,6 @@
 import { regionTemplate } from "./matcher.ts";
 import { quote } from "./path.ts";
+import { groupRecords, type ZoneTable } from "./zone-table.ts";
 
 // These checks are for what is new or changed. The tables' parsers must not call them: they run
 // when a log is replayed, and must accept whatever any release has stored.
@@ -40,4 +41,17 @@ export function unmatchedPath(path: string, { templates }: PathScope): string | 
   if (wrong !== undefined)
     return `${wrong} is no template: only ${regionTemplate} is, as a whole component of ${path}`;
   return placeholders.length > 1 ? `${path} may have only one ${regionTemplate}` : undefined;
+}
+
+/** Describes why nothing can be written at a path whose zone takes its home from a wrong name. */
+export function unmatchedHome(
+  path: string,
+  zones: ZoneTable,
+  regions: readonly string[],
+): string | undefined {
+  const { zone, home } = zones.ownership(path);
+  if (zone.home !== regionTemplate || home === regionTemplate || zone === groupRecords)
+    return undefined;
+  const fault = unmatchedRegion(home, regions);
+  return fault && `${path} is in the zone ${zone.prefix}, but ${fault}`;
 }

@@ -185,7 +185,8 @@ function orphanedStore(now: ZoneTable, { prefix, stores = {} }: Zone): string | 
   return `${cluster} still serves the etcd store ${root}: keep the zone, or move it back first`;
 }
 
-function writersOf(ownership: Ownership, regions: readonly string[]): readonly string[] {
+/** The clusters that accept the writes of a path. */
+export function writersOf(ownership: Ownership, regions: readonly string[]): readonly string[] {
   const { cluster } = ownership;
   return cluster === undefined ? regions.filter((it) => mayHold(ownership, it)) : [cluster];
 }

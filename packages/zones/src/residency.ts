@@ -59,6 +59,23 @@ export function mayHold(
   return residency === undefined || residency.includes(region);
 }
 
+/** The settings that keep a zone's data from some nodes or callers. An empty list means all. */
+interface Restrictions {
+  readonly residency?: "all" | readonly string[] | undefined;
+  readonly outside?: string | undefined;
+  readonly edge?: string | undefined;
+}
+
+/** Whether a change keeps a zone's data from a region, an edge or a caller that has had it. */
+export function restrictsMore(before: Restrictions = {}, after: Restrictions = {}): boolean {
+  if (after.outside === "refused" && before.outside !== "refused") return true;
+  if (after.edge === "none" && before.edge !== "none") return true;
+  const listOf = ({ residency = [] }: Restrictions) => (residency === "all" ? [] : residency);
+  const old = listOf(before);
+  const now = listOf(after);
+  return now.length > 0 && (old.length === 0 || old.some((region) => !now.includes(region)));
+}
+
 function faultOfResidency(
   residency: readonly string[],
   { prefix, consistency, home }: Restricted,

@@ -334,7 +334,7 @@ function isTemplate({ prefix }: Zone): boolean {
 }
 
 /** Whether a zone is a template that may give a home to names that are not regions. */
-function isOpenTemplate(zone: Zone): boolean {
+export function isOpenTemplate(zone: Zone): boolean {
   const { prefix, home, residency } = zone;
   if (!prefix.includes(regionTemplate) || home === regionTemplate) return false;
   return isTemplate(zone) && String(residency) !== regionTemplate;

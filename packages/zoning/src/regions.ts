@@ -56,6 +56,11 @@ export class Regions {
     this.#context = context;
   }
 
+  /** The regions with a node of any role, as far as this client knows. */
+  get sites(): readonly string[] {
+    return this.#context.directory.sites.all;
+  }
+
   /** The regions with a cluster, as far as this client knows. */
   get names(): readonly string[] {
     return this.#context.directory.regions;

@@ -1,6 +1,6 @@
 import type { Sites } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
-import { regionTemplate, type ResidencySettings } from "@meridian/zones";
+import { regionTemplate, type ResidencySettings, unmatchedRegion } from "@meridian/zones";
 
 interface Restricted extends ResidencySettings {
   readonly prefix: string;
@@ -24,12 +24,9 @@ export function holdersOf(
 export function checkResidency(zone: Restricted, sites: Sites): void {
   const { prefix, consistency, residency } = zone;
   if (residency === undefined || residency === "all") return;
-  const unknown = residency.find((name) => name !== regionTemplate && !sites.all.includes(name));
-  if (unknown !== undefined) {
-    const found = unknown === "" ? "an empty name" : unknown;
-    throw refused(
-      `${found} is not a region of this platform; the regions are ${listOf(sites.all)}`,
-    );
+  for (const name of residency) {
+    const fault = name === regionTemplate ? undefined : unmatchedRegion(name, sites.all);
+    if (fault !== undefined) throw refused(fault);
   }
   const missing = sites.global.filter((region) => !residency.includes(region));
   // The servers check the sites of a zone that names its group.

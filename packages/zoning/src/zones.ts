@@ -11,9 +11,9 @@ import {
   covers,
   effectOnZxids,
   effectsOf,
-  noSuchRegion,
   settingsAt,
   settingsOf,
+  unmatchedRegion,
   type ZoneChange,
   zoneOf,
   type ZoneSettings,
@@ -303,8 +303,9 @@ function checkHome(
 ): void {
   const { consistency, home = "" } = zone ?? {};
   // The tree rejects a regional zone without a home, and reports what is missing.
-  if (consistency !== "regional" || ["", "{region}", ...regions].includes(home)) return;
-  const message = noSuchRegion(home, regions);
+  if (consistency !== "regional" || ["", "{region}"].includes(home)) return;
+  const message = unmatchedRegion(home, regions);
+  if (message === undefined) return;
   const strict = groups.length > 1 ? `; a strict zone may live in ${groups.join(", ")}` : "";
   throw missing(message + strict);
 }

@@ -26,7 +26,7 @@ test("a residency that the platform can keep is taken", () => {
 });
 
 test("a residency that cannot be kept is refused with the cause and what is possible", () => {
-  expect(refusal("regional", "eu-wets")).toContain("eu-wets is not a region of this platform; the");
+  expect(refusal("regional", "eu-wets")).toContain("there is no region eu-wets; the");
   expect(refusal("strict", "eu-central", "eu-west")).toMatch(/its log in us-east: .*regional/);
   expect(refusal("eventual", "eu-central")).toContain("none of eu-central stores eventual zones");
 });

@@ -40,7 +40,7 @@ test.each(["/z", "/global", "/regions/us-west", "/shared"])(
 
 test.each([
   ["/global/N", "/global/N", "apac"],
-  ["/regions/{region}/N", "/regions/us-west/N", "apac"],
+  ["/global/{region}/N", "/global/us-west/N", "{region}"],
   ["/shared/N/{region}", "/shared/N/apac", "{region}"],
 ])(
   "without groups, a write that races with a new owner of %s is kept",
@@ -74,15 +74,15 @@ test.each([
 );
 
 test.each([
-  ["/global/e", "/global/e"],
-  ["/regions/us-west/e", "/regions/us-west/e"],
-  ["/global/{region}", "/global/us-west"],
-  ["/global/{region}", "/global/e"],
-])("%s gets no other owner while %s is an ephemeral node", async (prefix, path) => {
+  ["/global/e", "/global/e", "apac"],
+  ["/regions/us-west/e", "/regions/us-west/e", "apac"],
+  ["/global/{region}", "/global/us-west", "{region}"],
+  ["/global/{region}", "/global/e", "{region}"],
+])("%s gets no other owner while %s is an ephemeral node", async (prefix, path, home) => {
   const { stage, client, done } = await staged();
   const lock = await done(client.lock("/z/l").acquire());
   await done(client.create(path, "", { mode: "ephemeral" }));
-  await expect(done(client.zones.put(prefix, { home: "apac" }))).rejects.toThrow(/would not move/);
+  await expect(done(client.zones.put(prefix, { home }))).rejects.toThrow(/would not move/);
   await stage.scene.run(2_000);
   expect(lock.isHeld).toBe(true);
   expect((await done(client.get(path))).stat.ephemeralOwner).not.toBe(0);
@@ -99,6 +99,7 @@ test("a template is refused over data whose name is not a region's", async () =>
 test("tokens grow when a template gives its paths to other homes", async () => {
   const { client, done } = await staged();
   const tokens: number[] = [];
+  await done(client.zones.put("/t", { home: "us-west" }));
   for (const home of ["{region}", "us-west", "{region}"]) {
     await done(client.zones.put("/t/{region}", { home }));
     for (let at = 0; at < 40 - tokens.length; at += 1) {

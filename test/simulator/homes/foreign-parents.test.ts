@@ -1,5 +1,6 @@
-/** A create with `parents` in a template, below a znode that has another home. */
+/** A create with `parents` in an old release's template, below a znode that has another home. */
 import { expect, test } from "vitest";
+import { addOldZone } from "../zones/old-table.ts";
 import { homeIn } from "../zones/policy.ts";
 import { a, b, staged } from "../zones/staged.ts";
 
@@ -7,8 +8,7 @@ const parents = { parents: true } as const;
 
 async function withTemplate() {
   const made = await staged({ consistency: "strict" });
-  await made.done(made.client.zones.put("/z/{region}/logs", homeIn(b)));
-  await made.run(2_000);
+  await addOldZone(made.stage, { prefix: "/z/{region}/logs", ...homeIn(b) });
   return made;
 }
 

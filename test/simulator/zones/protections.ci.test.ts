@@ -5,6 +5,7 @@ import { restoreBackup } from "@meridian/migrate/restore";
 import { zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { groupIn } from "../groups/plans.ts";
+import { addOldZone } from "./old-table.ts";
 import { homeIn } from "./policy.ts";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -188,9 +189,9 @@ test("a move that would be refused at its end is refused at once, also in a dry 
 });
 
 test("no node in a template's place is parted from its parent and its numbers", async () => {
-  const { client, done } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
+  const { stage, client, done } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
+  await addOldZone(stage, { prefix: "/z/{region}", ...homeIn(c) });
   await done(client.create("/z/config", "value"));
-  await done(client.zones.put("/z/{region}", {}));
   await expect(done(client.zones.move("/z", "red"))).rejects.toThrow(/\/z\/config: it is in/);
   await done(client.delete("/z/config"));
   await done(client.zones.move("/z", "red"));

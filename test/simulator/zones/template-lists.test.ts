@@ -1,6 +1,10 @@
-/** A strict list above a zone template has the children that other clusters own. */
+/**
+ * A strict list above a zone template has the children that other clusters own. Only old
+ * releases have accepted such a template.
+ */
 import { expect, test } from "vitest";
 import { groupIn } from "../groups/plans.ts";
+import { addOldZone } from "./old-table.ts";
 import { homeIn } from "./policy.ts";
 import { a, b, c, eventsOf, staged } from "./staged.ts";
 
@@ -17,8 +21,7 @@ const pairs = [strict, homeIn(a)].flatMap((parent) => homes.map((home) => [paren
 
 async function withTemplate(parent: object, template: object, prefix = "/z/{region}") {
   const scene = await staged(parent, { groups });
-  await scene.done(scene.client.zones.put(prefix, template));
-  await scene.run(2_000);
+  await addOldZone(scene.stage, { prefix, ...template });
   return scene;
 }
 
@@ -101,23 +104,16 @@ test("a list is refused if a residency keeps a name from its caller", async () =
   await expect(done(at(c).children("/z", strict))).rejects.toThrow(/a residency keeps the names/);
 });
 
-test.each(["before", "after"])(
-  "a strict watch that began %s a template reports its children",
-  async (time) => {
-    const { at, client, done, run } = await staged(strict);
-    const put = () => done(client.zones.put("/z/{region}", homeIn(b)));
-    if (time === "after") await put();
-    const watch = client.watch("/z", strict);
-    const events = eventsOf(watch);
-    await done(watch.ready);
-    if (time === "before") await put();
-    await run(15_000);
-    const { length } = events;
-    await done(at(b).create("/z/blue"));
-    await run(2_000);
-    expect(events.slice(length)).toEqual(["children /z"]);
-  },
-);
+test("a strict watch reports the children in a template", async () => {
+  const { at, client, done, run } = await withTemplate(strict, homeIn(b));
+  const watch = client.watch("/z", strict);
+  const events = eventsOf(watch);
+  await done(watch.ready);
+  await run(15_000);
+  await done(at(b).create("/z/blue"));
+  await run(2_000);
+  expect(events).toEqual(["children /z"]);
+});
 
 const regional = { consistency: "regional" } as const;
 const mirrored = { ...inGroup, replicate: "all" };

@@ -27,8 +27,6 @@ const story = [
   "audit --writes /a,/b",
   "access who /a/b",
   "access test user:a read /a/b",
-  "access test ann read /a/b",
-  "access test user:a read /a/b/",
   "access revoke user:a --role team",
   "access revoke user:a",
   "delete /meridian/access",

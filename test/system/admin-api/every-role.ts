@@ -38,10 +38,12 @@ export interface EveryRole extends AsyncDisposable {
   tlsOf(name: string): Tls;
   /** Freezes the processes of all other regions, or of none. */
   leaveOnly(region: string | undefined): void;
+  /** Freezes the process of one region. */
+  freeze(region: string): void;
 }
 
-/** Starts the platform. It does not wait for the nodes. */
-export async function startEveryRole(scratch: Scratch): Promise<EveryRole> {
+/** Starts the platform. It does not wait for the nodes. With `hasDoors`, `a-1` serves stores. */
+export async function startEveryRole(scratch: Scratch, hasDoors = false): Promise<EveryRole> {
   const port = await claimPorts("platform");
   const nodes = planned.map((it, at) => ({ ...it, address: `127.0.0.1:${port + at}` }));
   const certificates = join(scratch.path, "certificates");
@@ -62,6 +64,7 @@ export async function startEveryRole(scratch: Scratch): Promise<EveryRole> {
       cluster,
       data: join(scratch.path, own.node),
       limits: { reserveBytes: 0 },
+      ...(hasDoors && own.node === "a-1" && { doors: { ports: `${port + 20}-${port + 29}` } }),
     };
     const security = { tls: directory.filesOf(own.node), tokens: { issuingKey } };
     const file = join(scratch.path, `${own.node}.yaml`);
@@ -87,6 +90,7 @@ export async function startEveryRole(scratch: Scratch): Promise<EveryRole> {
     addressOf: (name) => nodes.find(({ node }) => node === name)?.address ?? "",
     tlsOf: (name) => tlsIn(certificates, name),
     leaveOnly,
+    freeze: (name) => processes.find(({ region }) => region === name)?.command.signal("SIGSTOP"),
     async [Symbol.asyncDispose]() {
       leaveOnly(undefined);
       await Promise.all(processes.map(({ command }) => command[Symbol.asyncDispose]()));

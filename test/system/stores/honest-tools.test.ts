@@ -19,9 +19,10 @@ beforeAll(async () => {
 });
 afterAll(() => platform[Symbol.asyncDispose]());
 
-test("a lifted bound, a store at another home and swapped sites are named", async () => {
+test("a bound stays, and a store at another home and swapped sites are named", async () => {
   await platform.create("app", "etcd", "--home", "a", "--quota", "1MiB");
-  expect(await stderrOf("quota", "set", "/stores/app", "--nodes", "9")).toContain("1048576 bytes");
+  const quotas = await platform.must("quota", "set", "/stores/app", "--nodes", "9", "-o", "json");
+  expect(quotas).toContain(`"nodesMax":9,"bytesMax":1048576`);
   expect(await stderrOf("zones")).toBe("");
   // A site without a regional cluster is no typo of a region that has one.
   await platform.must("store", "ls", "--region", "b");

@@ -15,6 +15,7 @@ import {
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { type NodeHealth, silenceOf } from "./node-health.ts";
 import { openNodes } from "./open-nodes.ts";
+import { openZones } from "./open-zones.ts";
 import { ownHealth } from "./own-health.ts";
 import { outdatedNodes } from "./releases.ts";
 import { openStores, repeatedAlarms, storeFindings } from "./store-findings.ts";
@@ -76,6 +77,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...(parts.backups === undefined ? [] : backupFindings(parts.backups)),
     ...(parts.backups === undefined ? [] : plainBackups(parts.backups, fleet)),
     ...movedAuthorities(fleet),
+    ...openZones(fleet),
     ...upgrades(fleet),
     ...openNodes(fleet),
   ];

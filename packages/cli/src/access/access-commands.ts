@@ -1,24 +1,17 @@
 import type { AccessQuestion, AccessVerdict } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import { line, listOf } from "@meridian/input";
-import {
-  type AccessTable,
-  faultOfIdentity,
-  type Permit,
-  validatePath,
-  type Verb,
-} from "@meridian/tree";
+import type { AccessTable, Permit, Verb } from "@meridian/tree";
 import type { IAccessPolicy, IAccessRole } from "@meridian/wire";
 
-import type { Output } from "../command/options.ts";
 import { present, withAdminOrSdk } from "../connection/admin-call.ts";
 import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { askTopology, directoryOf } from "../fleet/fleet.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { noteWildcard } from "../output/wildcard.ts";
+import { awaitWithdrawal, tellUnconfirmed, unconfirmedJson } from "./withdrawal.ts";
 
 /** Options for `access grant` and `access revoke`. */
 export interface GrantOptions extends DataOptions {
@@ -51,7 +44,8 @@ export async function list(options: DataOptions): Promise<ExitCode> {
 export async function who(path: string, options: DataOptions): Promise<ExitCode> {
   const { whoMay } = await import("@meridian/admin");
   const rules = await readRules(options);
-  const permits = whoMay(rules, path);
+  const { regions } = await directoryOf(await askTopology(options));
+  const permits = whoMay(rules, path, regions);
   if (options.output === "json") {
     await printJson({ path, open: rules === undefined, permits: permits.map(jsonOf) });
   } else await tell(permits, rules);
@@ -84,12 +78,9 @@ export async function ask(
   return permitted ? exitCodes.ok : exitCodes.denied;
 }
 
-/** The admin API refuses a malformed identity or path, but the rules have an answer for those. */
 function verdictOn(question: AccessQuestion, options: DataOptions): Promise<AccessVerdict> {
   const direct = async (meridian: Meridian): Promise<AccessVerdict> =>
-    await (await import("@meridian/admin")).judgeAccess(meridian, question);
-  const faults = [validatePath(question.path), ...question.identities.map(faultOfIdentity)];
-  if (faults.some((it) => it !== undefined)) return withMeridian(options, direct);
+    await (await import("@meridian/admin")).judgeAccess(meridian, question, meridian.regions.names);
   return withAdminOrSdk(
     options,
     async (call) => {
@@ -126,7 +117,7 @@ export async function change(
   options: GrantOptions,
 ): Promise<ExitCode> {
   const { role, verbs: given, from, force } = options;
-  const { verbs: all } = await import("@meridian/tree");
+  const { accessPath, verbs: all } = await import("@meridian/tree");
   if (path === undefined && (given ?? from) !== undefined) {
     throw usageError("--verbs and --from require a path after the identity");
   }
@@ -138,22 +129,27 @@ export async function change(
   }
   const regions = from === undefined ? {} : { regions: listOf(from) };
   const rule = path === undefined ? undefined : { prefix: path, verbs: given ?? all, ...regions };
-  if (action === "grant") noteWildcard(path);
   const method = action === "grant" ? "grantAccess" : "revokeAccess";
   const grant = { identity, role, rule };
-  const rules = await withAdminOrSdk(
+  const { rules, unconfirmed } = await withAdminOrSdk(
     options,
-    async (call) => tableOf(await call(method, { ...grant, force })),
-    async (meridian) => (await import("@meridian/admin"))[method](meridian, grant, { force }),
+    async (call) => {
+      const policy = await call(method, { ...grant, force });
+      return { rules: tableOf(policy), unconfirmed: policy.unconfirmed };
+    },
+    async (meridian) => {
+      const admin = await import("@meridian/admin");
+      const withdraws = action === "revoke" || (await admin.accessTable(meridian)) === undefined;
+      const table = await admin[method](meridian, grant, { force });
+      const late = withdraws ? await awaitWithdrawal(meridian, accessPath, options) : [];
+      return { rules: table, unconfirmed: late };
+    },
   );
   const permits = permitsIn(rules).filter(({ to }) => to === identity);
-  await report(permits, options.output);
-  return exitCodes.ok;
-}
-
-async function report(permits: readonly Permit[], output: Output): Promise<void> {
-  if (output === "json") await printJson({ permits: permits.map(jsonOf) });
+  if (options.output === "json")
+    await printJson({ permits: permits.map(jsonOf), ...unconfirmedJson(unconfirmed) });
   else await print(fittingTable(columns, permits, terminalWidth()));
+  return tellUnconfirmed(unconfirmed);
 }
 
 function permitsIn(rules: AccessTable | undefined): readonly Permit[] {

@@ -5,15 +5,15 @@ import {
   revokeCertificate,
 } from "@meridian/admin";
 import { CertificateDirectory, viewOf } from "@meridian/security/certificate-directory";
-import { identityOfPem, identityUri, parseIdentity } from "@meridian/transport";
-import { type Revocation, serialTarget } from "@meridian/tree";
-import type { IRevocationList } from "@meridian/wire";
+import { identityUri, parseIdentity } from "@meridian/transport";
+import { type Revocation, revocationsPath, serialTarget } from "@meridian/tree";
+import type { IRevocationList, IUnconfirmedRegion } from "@meridian/wire";
 
+import { awaitWithdrawal, tellUnconfirmed, unconfirmedJson } from "../access/withdrawal.ts";
 import { withAdminOrSdk } from "../connection/admin-call.ts";
-import { commandCertificates } from "../connection/certificates.ts";
 import type { DataOptions } from "../data/options.ts";
 import { usageError } from "../failure/command-error.ts";
-import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import type { ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { lockoutBy } from "./lockout.ts";
@@ -34,26 +34,28 @@ export interface RevokeOptions extends TargetOptions {
 export async function revoke(owner: string | undefined, options: RevokeOptions): Promise<ExitCode> {
   const target = targetOf(owner, options);
   const { reason, force } = options;
-  if (force !== true) checkPlatform(target);
   let checked: Promise<void> | undefined;
   /** Only the command knows its own certificate. */
   const check = (): Promise<void> =>
     (checked ??= force ? Promise.resolve() : checkLockout(target, options));
-  const list = await withAdminOrSdk(
+  const { list, unconfirmed } = await withAdminOrSdk(
     options,
     async (call) => {
       await check();
-      return listOf(await call("revokeCertificate", { target, reason, force }));
+      const answer = await call("revokeCertificate", { target, reason, force });
+      return { list: listOf(answer), unconfirmed: answer.unconfirmed };
     },
     async (meridian) => {
       await check();
       const atMs = Date.now();
-      return await revokeCertificate(meridian, revocationOf({ target, atMs, reason, force }));
+      const all = await revokeCertificate(meridian, revocationOf({ target, atMs, reason, force }));
+      return { list: all, unconfirmed: await awaitWithdrawal(meridian, revocationsPath, options) };
     },
   );
   return await report(
     list.filter((entry) => entry.target === target),
     options,
+    unconfirmed,
   );
 }
 
@@ -112,18 +114,6 @@ function targetOf(owner: string | undefined, { serial, dir }: TargetOptions): st
   );
 }
 
-/**
- * Rejects an identity from another platform. It would match no certificate, so revoking it would
- * have no effect.
- */
-function checkPlatform(target: string): void {
-  const { certificate } = commandCertificates() ?? {};
-  const own = certificate && identityOfPem(certificate, {})?.platform;
-  const { platform = own } = parseIdentity(target) ?? {};
-  if (own === undefined || platform === own) return;
-  throw usageError(`${target} belongs to platform ${platform}, but this platform is ${own}`);
-}
-
 function identityNamed(owner: string, dir: string): string {
   if (parseIdentity(owner) !== undefined) return owner;
   const directory = new CertificateDirectory(dir);
@@ -138,12 +128,16 @@ function identityNamed(owner: string, dir: string): string {
   return identityUri(identity);
 }
 
-async function report(list: readonly Revocation[], { output }: DataOptions): Promise<ExitCode> {
+async function report(
+  list: readonly Revocation[],
+  { output }: DataOptions,
+  unconfirmed: readonly IUnconfirmedRegion[] = [],
+): Promise<ExitCode> {
   const entries = list.map(({ target, atMs, reason = null }) => {
     return { target, since: new Date(atMs).toISOString(), reason };
   });
   const rows = entries.map(({ target, since, reason }) => [target, since, reason ?? "-"]);
-  if (output === "json") await printJson({ revoked: entries });
+  if (output === "json") await printJson({ revoked: entries, ...unconfirmedJson(unconfirmed) });
   else await print(table(["REVOKED", "SINCE", "REASON"], rows));
-  return exitCodes.ok;
+  return tellUnconfirmed(unconfirmed);
 }

@@ -31,10 +31,16 @@ Examples:
   });
   dataCommand(quota, "set <path>", "limit the znode count or size of a subtree", [
     "quota set /services/web --nodes 1000",
-    "quota set /services/web --nodes 1000 --bytes 64MiB",
+    "quota set /services/web --nodes none --bytes 64MiB",
+    "quota set /regions/{region}/jobs --nodes 1000",
   ])
-    .option("--nodes <n>", "maximum number of znodes, including the root of the subtree", nodesOf)
-    .option("--bytes <n>", "maximum size of data and paths, such as 64MiB or 1GB", sizeFrom)
+    .option("--nodes <n>", "maximum number of znodes, including the root; or none", orNone(nodesOf))
+    .option(
+      "--bytes <n>",
+      "maximum size of data and paths, such as 64MiB; or none",
+      orNone(sizeFrom),
+    )
+    .addHelpText("after", "\nA bound that you leave out stays as it is.")
     .action(async (path: string, { nodes, bytes, ...options }: DataOptions & QuotaBounds) => {
       process.exitCode = await (await load()).put(path, { nodes, bytes }, options);
     });
@@ -51,6 +57,10 @@ interface QuotaBounds {
 }
 
 const nodesOf = wholeNumber(1, Number.MAX_SAFE_INTEGER);
+
+function orNone(parse: (text: string) => number): (text: string) => number {
+  return (text) => (text === "none" ? Infinity : parse(text));
+}
 
 /** Parses the size of a quota. */
 export function sizeFrom(text: string): number {

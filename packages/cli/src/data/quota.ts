@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Quota, QuotaChange, QuotaUsage } from "@meridian/admin";
+import type { EnforcementWait, Quota, QuotaBounds, QuotaChange, QuotaUsage } from "@meridian/admin";
 import type { IQuota, ISetQuotaResponse } from "@meridian/wire";
 
 import { wireMs, withAdminOrSdk } from "../connection/admin-call.ts";
@@ -11,7 +11,6 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { askTopology, directoryOf, knownNodes, lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { noteWildcard } from "../output/wildcard.ts";
 import type { DataOptions } from "./options.ts";
 import { noteOldTables } from "../fleet/old-tables.ts";
 
@@ -28,7 +27,13 @@ export async function list(path: string | undefined, options: DataOptions): Prom
   // With an unreachable cluster, the list is marked as partial already.
   if (found.unreachable.length === 0) await noteOldTables((await lookAtFleet(options)).nodes);
   const { unreachable } = found;
-  const quotas = found.quotas.filter((quota) => path === undefined || quota.path === path);
+  const directory =
+    found.quotas.length === 0 ? undefined : await directoryOf(await askTopology(options));
+  const paths =
+    path === undefined
+      ? undefined
+      : [path, ...(directory?.regions ?? []).map((it) => path.replace("{region}", it))];
+  const quotas = found.quotas.filter((quota) => paths?.includes(quota.path) ?? true);
   if (options.output === "json") await printJson({ quotas: quotas.map(jsonOf), unreachable });
   else {
     await print(table(head, quotas.map(rowOf)));
@@ -36,14 +41,12 @@ export async function list(path: string | undefined, options: DataOptions): Prom
       note(`no member of cluster ${cluster} is responding`);
     }
   }
-  if (quotas.length > 0) {
-    const directory = await directoryOf(await askTopology(options));
+  if (directory !== undefined)
     for (const it of quotas) noteUncovered(it.path, uncoveredZones(it.path, directory));
-  }
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian quota set`: sets a subtree's quota, replacing any previous one, and awaits it. */
+/** `meridian quota set`: exits with code 8 if a cluster may not enforce the new bounds yet. */
 export async function put(
   path: string,
   bounds: { readonly nodes?: number | undefined; readonly bytes?: number | undefined },
@@ -53,19 +56,16 @@ export async function put(
   if (nodesMax === undefined && bytesMax === undefined) {
     throw usageError("a quota requires --nodes N, --bytes N, or both");
   }
-  noteWildcard(path);
-  const quota = { path, nodesMax, bytesMax };
-  const { before, quotas, notEnforcedBy, uncovered } = await setQuota(quota, options);
-  for (const unit of ["nodes", "bytes"] as const) {
-    const lifted = bounds[unit] === undefined ? before?.[`${unit}Max`] : undefined;
-    if (lifted) note(`${path} is no longer limited to ${lifted} ${unit}: name both bounds`);
-  }
+  const { quotas, notEnforcedBy, uncovered } = await setQuota(
+    { path, nodesMax, bytesMax },
+    options,
+  );
   if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
   for (const cluster of notEnforcedBy) {
     note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
   }
   noteUncovered(path, uncovered);
-  return exitCodes.ok;
+  return notEnforcedBy.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 /** Implements `meridian quota rm`. */
@@ -80,22 +80,30 @@ export async function remove(path: string, options: DataOptions): Promise<ExitCo
 }
 
 function setQuota(
-  quota: Quota,
+  bounds: QuotaBounds,
   options: DataOptions,
 ): Promise<QuotaChange & Pick<ISetQuotaResponse, "notEnforcedBy" | "uncovered">> {
+  const { path, nodesMax, bytesMax } = bounds;
   const waitMs = options.timeout === undefined ? undefined : wireMs(options.timeout);
   return withAdminOrSdk(
     options,
     async (call) => {
-      const set = await call("setQuota", { quota, waitMs });
+      const liftNodes = nodesMax === Infinity;
+      const liftBytes = bytesMax === Infinity;
+      const quota = {
+        path,
+        nodesMax: liftNodes ? 0 : nodesMax,
+        bytesMax: liftBytes ? 0 : bytesMax,
+      };
+      const set = await call("setQuota", { quota, liftNodes, liftBytes, waitMs });
       return { ...set, before: set.before && quotaOf(set.before), quotas: set.quotas.map(quotaOf) };
     },
     async (meridian) => {
-      const { replaceQuota, uncoveredZones } = await import("@meridian/admin");
-      const change = await replaceQuota(meridian, quota);
-      const notEnforcedBy = await awaitBinding(quota, options);
-      const uncovered = uncoveredZones(quota.path, await directoryOf(await askTopology(options)));
-      return { ...change, notEnforcedBy, uncovered };
+      const { awaitEntry, changeQuota, uncoveredZones } = await import("@meridian/admin");
+      const wait = await enforcementWait(options);
+      const change = await changeQuota(meridian, bounds, wait.directory.regions);
+      const notEnforcedBy = await awaitEntry(change.quotas, path, wait);
+      return { ...change, notEnforcedBy, uncovered: uncoveredZones(path, wait.directory) };
     },
   );
 }
@@ -103,11 +111,14 @@ function setQuota(
 /** Waits until a quota binds. Returns the clusters that have not confirmed that in time. */
 export async function awaitBinding(quota: Quota, options: DataOptions): Promise<readonly string[]> {
   const { awaitEnforcement } = await import("@meridian/admin");
+  return await awaitEnforcement(quota, await enforcementWait(options));
+}
+
+async function enforcementWait(options: DataOptions): Promise<EnforcementWait> {
   const [topology, openChannel] = await Promise.all([knownNodes(options), channelOpener()]);
   const directory = await directoryOf(await askTopology(options));
   const asking = { topology, directory, openChannel, region: findPlatform(options).region };
-  const waiting = { waitMs: options.timeout, nowMs: () => performance.now(), sleep };
-  return await awaitEnforcement(quota, { ...asking, ...waiting });
+  return { ...asking, waitMs: options.timeout, nowMs: () => performance.now(), sleep };
 }
 
 function noteUncovered(path: string, prefixes: readonly string[]): void {

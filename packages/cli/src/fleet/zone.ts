@@ -1,13 +1,13 @@
 import type { Meridian, ZoneChange, ZonePlan, ZoneRange, ZoneSettings } from "@meridian/client";
 import { counted, hasCode, line, listOf } from "@meridian/input";
 
+import { awaitWithdrawal, tellUnconfirmed, unconfirmedJson } from "../access/withdrawal.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { noteWildcard } from "../output/wildcard.ts";
 import { storesInWords } from "./zone-move.ts";
 
 /** Zone settings given on the command line. */
@@ -101,11 +101,15 @@ export async function put(
   options: DataOptions,
 ): Promise<ExitCode> {
   if (flags.dryRun === true) return await plan(prefix, flags, options);
-  const change = changeOf(prefix, flags);
-  const done = await withMeridian(options, async (meridian) =>
-    meridian.zones.put(prefix, await settled(meridian, prefix, change)),
-  );
-  return await tell(done, options);
+  const change = changeOf(flags);
+  const { restrictsMore, zonesPath } = await import("@meridian/tree");
+  return await withMeridian(options, async (meridian) => {
+    const done = await meridian.zones.put(prefix, await settled(meridian, prefix, change));
+    if (!restrictsMore(done.before, done.after)) return await tell(done, options);
+    const unconfirmed = await awaitWithdrawal(meridian, zonesPath, options);
+    await tell(done, options, unconfirmedJson(unconfirmed));
+    return tellUnconfirmed(unconfirmed);
+  });
 }
 
 /** Implements `meridian zone plan`. Exits with code 5 if the change would be refused. */
@@ -114,7 +118,7 @@ export async function plan(
   flags: ZoneFlags,
   options: DataOptions,
 ): Promise<ExitCode> {
-  const change = changeOf(prefix, flags);
+  const change = changeOf(flags);
   const found = await withMeridian(options, async (meridian) =>
     meridian.zones.plan(prefix, await settled(meridian, prefix, change)),
   );
@@ -133,8 +137,7 @@ export async function remove(
   return await tell(found, options);
 }
 
-function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
-  noteWildcard(prefix);
+function changeOf(flags: ZoneFlags): ZoneChange {
   const { consistency, home, conflict, priority, degraded, residency, outside } = flags;
   const { acks, acksShort, edge, replicate, strictReads } = flags;
   return {
@@ -175,8 +178,8 @@ function regionsOf(list: string): "all" | readonly string[] {
   return list === "all" ? "all" : listOf(list);
 }
 
-async function tell(plan: ZonePlan, { output }: DataOptions): Promise<ExitCode> {
-  if (output === "json") await printJson({ ...plan, before: plan.before ?? null });
+async function tell(plan: ZonePlan, { output }: DataOptions, more: object = {}): Promise<ExitCode> {
+  if (output === "json") await printJson({ ...plan, before: plan.before ?? null, ...more });
   else await print(planInWords(plan));
   return plan.misfits.length === 0 ? exitCodes.ok : exitCodes.conflict;
 }

@@ -1,5 +1,6 @@
 import type { IIssuedToken } from "@meridian/wire";
 
+import { tellUnconfirmed, unconfirmedJson } from "../access/withdrawal.ts";
 import { present, withAdmin } from "../connection/admin-call.ts";
 import type { DataOptions } from "../data/options.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -33,9 +34,10 @@ export async function issued(options: DataOptions): Promise<ExitCode> {
 
 /** `meridian token revoke`: revokes an issued token. Its JSON lists the remaining ones. */
 export async function revoke(name: string, options: DataOptions): Promise<ExitCode> {
-  const { tokens } = await withAdmin(options, (call) => call("revokeToken", { name }));
-  if (options.output === "json") await printJson({ tokens: tokens.map(viewOf) });
-  return exitCodes.ok;
+  const { tokens, unconfirmed } = await withAdmin(options, (call) => call("revokeToken", { name }));
+  if (options.output === "json")
+    await printJson({ tokens: tokens.map(viewOf), ...unconfirmedJson(unconfirmed) });
+  return tellUnconfirmed(unconfirmed);
 }
 
 function viewOf({ name, groups, createdMs, expiresMs }: IIssuedToken): TokenView {

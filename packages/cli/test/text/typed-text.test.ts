@@ -1,6 +1,6 @@
 /** Times, sizes, lists and paths as people type them at a terminal. */
 import { parseSource } from "@meridian/connectors/address";
-import { bytesOf, listOf, millisecondsOf, wildcardAdvice } from "@meridian/input";
+import { bytesOf, listOf, millisecondsOf } from "@meridian/input";
 import { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
 
@@ -97,14 +97,6 @@ test.each(["app/a", "./app/a", "/app/a/", "//app//a", "“/app/a”"])(
     await expect(checkPath(command)).rejects.toThrow("did you mean /app/a?");
   },
 );
-
-test("a path with a wildcard is answered with the one that covers it", () => {
-  expect(wildcardAdvice("/app/*")).toBe(
-    "/app/* matches only a znode named *; use /app to cover the whole subtree",
-  );
-  expect(wildcardAdvice("/**")).toMatch("; use / to cover");
-  expect(wildcardAdvice("/app/a*")).toBe(undefined);
-});
 
 test("the port of another system tells which one was meant", () => {
   expect(() => parseSource("localhost:2181/app")).toThrow("zookeeper://localhost:2181/app?");

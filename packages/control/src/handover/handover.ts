@@ -224,7 +224,8 @@ export class Handover {
   }
 
   #judge({ entries }: Step): Promise<Judgement> {
-    return this.#driver.check.judge(utf8Bytes(JSON.stringify(entries)), false);
+    const table = utf8Bytes(JSON.stringify(entries));
+    return this.#driver.check.judge(table, false, this.#brought !== undefined);
   }
 
   #isCurrent({ tables: [old] }: Step): boolean {

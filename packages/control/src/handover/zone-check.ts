@@ -38,6 +38,7 @@ import {
 import { answerMaxMs, RegionsAsked, silentMs } from "../platform/regions-asked.ts";
 import { tablePosition } from "../platform/table-position.ts";
 import { harmedStores } from "../stores/store-zones.ts";
+import { newFaults } from "./new-faults.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
@@ -82,9 +83,10 @@ export class ZoneCheck {
 
   /**
    * What conflicts with a table, apart from the errors that the tree itself reports. A dry run also
-   * measures the ranges that only change where they are stored.
+   * measures the ranges that only change where they are stored. `isBrought` marks the table that a
+   * region has had before the global tier.
    */
-  async judge(bytes: Uint8Array, isDryRun: boolean): Promise<Judgement> {
+  async judge(bytes: Uint8Array, isDryRun: boolean, isBrought = false): Promise<Judgement> {
     const { member, topology } = this.#options;
     const table = parseZones(utf8Text(bytes));
     if (typeof table === "string") return nothing;
@@ -94,6 +96,8 @@ export class ZoneCheck {
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
     refusals.push(...harmedStores(member.tree, table));
     refusals.push(...openedZones(holding.zones, table, member.tree.stores.guard?.closedRoots));
+    if (!isBrought && !ranges.some((it) => isCommitted(it, isDryRun)))
+      refusals.push(...newFaults(holding.zones, table, sites));
     if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
@@ -271,6 +275,11 @@ export class ZoneCheck {
     });
     return (await Promise.all(lags)).flat();
   }
+}
+
+/** A move is refused in its rehearsal, or must end. A takeover may leave any shape. */
+function isCommitted({ isMove, after }: ChangedRange, isDryRun: boolean): boolean {
+  return isMove && (!isDryRun || after.zone.moved?.isLost === true);
 }
 
 /** The clusters that may have nodes which only the new table implies, or parts from a parent. */

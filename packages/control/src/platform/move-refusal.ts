@@ -2,8 +2,8 @@ import { faultOfGroupSites, type Sites } from "@meridian/serving";
 import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/tree";
 import { blocked, MeridianError, missing } from "@meridian/wire";
 import {
-  noSuchRegion,
   regionTemplate as template,
+  unmatchedRegion,
   zoneAt,
   type ZoneEntry,
   zoneOf,
@@ -108,7 +108,7 @@ function checkTarget(
     if (fault !== undefined) throw new MeridianError("RESIDENCY_DENIED", `${prefix}: ${fault}`);
   } else if (!regions.includes(to)) {
     const others = groups.size > 1 ? `, and the groups are ${[...groups.keys()].join(", ")}` : "";
-    throw missing(noSuchRegion(to, regions) + others);
+    throw missing(`${unmatchedRegion(to, regions)}${others}`);
   } else if (residency?.includes(to) === false) {
     const permitted = residency.join(", ");
     const message = `the data of ${prefix} may be stored only in ${permitted}, not in ${to}`;
@@ -128,11 +128,8 @@ function checkExpansion(
 ): void {
   if (moving !== undefined)
     throw blocked(`${prefix} is moving to ${moving.to}: wait for the move to finish`);
-  if (regions.includes(home)) return;
-  const known = regions.join(", ");
-  throw refused(
-    `${prefix} has one zone per region, but ${home} is not a region; the regions are ${known}`,
-  );
+  const fault = unmatchedRegion(home, regions);
+  if (fault !== undefined) throw refused(`${prefix} has one zone per region, but ${fault}`);
 }
 
 /**

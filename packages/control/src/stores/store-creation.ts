@@ -8,7 +8,7 @@ import {
   type Tree,
 } from "@meridian/tree";
 import { type IStore, MeridianError, missing } from "@meridian/wire";
-import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
+import { prefixesBelow, unmatchedRegion, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 import { formerStores, portHolders, unfinishedIn } from "./former-stores.ts";
@@ -153,7 +153,7 @@ function zoneOf({ tree, groups }: Surroundings, root: string, spec: IStore): Zon
   if (groups.includes(home)) return { ...reads, consistency: "strict", home };
   if (home !== "") {
     const others = groups.length > 0 ? `; a store may also live in ${groups.join(", ")}` : "";
-    throw missing(noSuchRegion(home, tree.regions) + others);
+    throw missing(`${unmatchedRegion(home, tree.regions)}${others}`);
   }
   if (tree.ownership(root).cluster !== undefined) return reads;
   throw refused(`${root} is in an eventual zone, which has no home: name a home or another root`);

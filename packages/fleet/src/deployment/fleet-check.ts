@@ -2,7 +2,12 @@ import { existsSync } from "node:fs";
 
 import { readPem, type Remark } from "@meridian/input";
 import { identityFault } from "@meridian/security";
-import { missingChoices, type NodeConfig, unmatchedNames } from "@meridian/server/config";
+import {
+  missingChoices,
+  type NodeConfig,
+  unmatchedNames,
+  zoneMistakes,
+} from "@meridian/server/config";
 
 import { backupChoices, backupFaults } from "./backup/rules.ts";
 import {
@@ -38,6 +43,7 @@ export async function checkFleet(
       const remarks = [
         ...missingChoices(config, "{region}"),
         ...(await identityChoice(config, () => presented(node))),
+        ...zoneMistakes(config),
         ...unmatchedNames(config, namesOf(fleet)),
         // Whether a member starts with a placeholder depends on its data. An edge has none.
         ...(node.role === "edge" ? (config.mistakes ?? []) : []),

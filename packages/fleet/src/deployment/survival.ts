@@ -1,4 +1,3 @@
-import { wildcardAdvice } from "@meridian/input";
 import { portRange } from "@meridian/server/config";
 
 import { type Fleet, nodeConfig } from "./fleet.ts";
@@ -19,7 +18,6 @@ export function weaknesses(fleet: Fleet): readonly string[] {
     }
   }
   found.push(...collisions(fleet), ...unevenBackends(fleet));
-  found.push(...(document.zones ?? []).flatMap(({ prefix }) => wildcardAdvice(prefix) ?? []));
   for (const [name, { primary, secondary }] of Object.entries(document.groups ?? {})) {
     if (secondary !== undefined) continue;
     found.push(`group ${name} has one site: losing ${primary.region} stops its zones`);

@@ -15,15 +15,18 @@ type Zones = readonly ZoneSettings[];
 /**
  * Restores a backup's zones and their policies. Moves and fencing offsets refer to the running
  * platform's logs, so they stay. Only `zones.put`, which stops the old owner, changes an owner.
+ * `accepted` turns the backup's zones into those that the present table can take.
  */
 export async function restoreTable(
   meridian: Meridian,
   backup: Zones,
+  accepted: (present: string) => Zones = () => backup,
 ): Promise<Pick<RestoreResult, "changed" | "unchanged" | "refused"> & Unrestored> {
   const found = await meridian.get(zonesPath, { consistency: "strict" });
   const before: Zones = entriesOf(found.text);
   // The first table of a new platform is no operator's choice.
-  const saved = found.stat.version === 0 ? backup : backup.map((it) => keepingOrder(it, before));
+  const wanted = accepted(found.text);
+  const saved = found.stat.version === 0 ? wanted : wanted.map((it) => keepingOrder(it, before));
   const roots = await storeRoots(meridian);
   const isOfStore = ({ prefix }: ZoneSettings): boolean => roots.some((it) => isWithin(prefix, it));
   const refused = new Map<string, string>();

@@ -10,6 +10,7 @@ import {
 
 import { entriesOf } from "@meridian/zones";
 import { inReadableLayouts } from "./layouts.ts";
+import { acceptedZones } from "./refused-entries.ts";
 import { restoreTable, type Unrestored } from "./table.ts";
 
 type Refused = RestoreResult["refused"][number];
@@ -48,7 +49,11 @@ export async function restoreZones(
   const then = tableOf(text);
   const saved = entriesOf<ZoneSettings>(text);
   const isChosen = others.length < chosen.length;
-  const result = { ...nothing, ...(isChosen && (await restoreTable(meridian, saved))) };
+  const accepted = (present: string): readonly ZoneSettings[] => {
+    const paths = others.map(({ path }) => path);
+    return acceptedZones(saved, [then, tableOf(present)], paths, meridian.regions);
+  };
+  const result = { ...nothing, ...(isChosen && (await restoreTable(meridian, saved, accepted))) };
   if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
   // A restore into one region works even if the owner of the zone table is unreachable.
   const { text: present } = await meridian.get(zonesPath, { consistency: "eventual" });

@@ -6,6 +6,7 @@ import { errorIn, readDocument } from "@meridian/input/document";
 import { placeholderMistakes } from "./safety/placeholders.ts";
 import { startFaults } from "./safety/start-faults.ts";
 import { type PlatformNames, unmatchedNames } from "./safety/unmatched-names.ts";
+import { zoneMistakes } from "./safety/zone-mistakes.ts";
 import { mayBeEmpty, memberLists, nodeConfigSchema, type NodeDocument } from "./schema.ts";
 import type { BackendConfig, DoorsConfig, NodeTls, ZoneConfig } from "./settings.ts";
 import { tokensBelow } from "./token-schema.ts";
@@ -57,7 +58,11 @@ export function parseNodeConfig(file: string, text: string, known: PlatformNames
     mayBeEmpty: [...mayBeEmpty, memberLists],
   });
   const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
-  const mistakes = [...placeholderMistakes(raw), ...unmatchedNames(raw, known)];
+  const mistakes = [
+    ...placeholderMistakes(raw),
+    ...unmatchedNames(raw, known),
+    ...zoneMistakes(raw),
+  ];
   return {
     ...raw,
     ...(mistakes.length > 0 && { mistakes }),

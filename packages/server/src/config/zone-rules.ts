@@ -1,4 +1,4 @@
-import { globalCluster } from "@meridian/tree";
+import { globalCluster, unmatchedRegion } from "@meridian/tree";
 import { tierOf } from "./role.ts";
 import type { Member, ZoneConfig } from "./settings.ts";
 import { type GroupedConfig, groupsIn } from "./group-rules.ts";
@@ -32,35 +32,36 @@ const template = "{region}";
  * log, or whose writes wait for more regions than exist.
  */
 export function* zoneFaults(config: PlacedZones): Iterable<ZoneFault> {
-  const { zones = [], regions, edges, cluster, region } = config;
+  const places = placesIn(config);
+  for (const [zone, settings] of (config.zones ?? []).entries()) {
+    for (const fault of faultsOf(settings, places)) yield { zone, ...fault };
+  }
+}
+
+/** The regions and groups that a configuration names. */
+export function placesIn(config: PlacedZones): Places {
+  const { regions, edges, cluster, region } = config;
   const groups = groupsIn(config);
   const members = [cluster, ...groups.values(), edges, ...Object.values(regions)].flat();
   const regional = members.filter(({ role }) => tierOf(role) === "regional");
-  const places = {
+  return {
     known: new Set([region, ...Object.keys(regions), ...members.map((one) => one.region)]),
     groups,
     regional: new Set([...Object.keys(regions), ...regional.map((one) => one.region)]),
   };
-  for (const [zone, settings] of zones.entries()) {
-    for (const fault of faultsOf(settings, places)) yield { zone, ...fault };
-  }
 }
 
 function* faultsOf(zone: ZoneConfig, regions: Places): Iterable<Omit<ZoneFault, "zone">> {
   const { consistency, home, residency, replicate, acks } = zone;
   const { known, regional } = regions;
-  const unknownRegionIn = (names: readonly string[]): string | undefined => {
-    const unknown = names.find((name) => name !== template && name !== "" && !known.has(name));
-    if (unknown === undefined) return undefined;
-    return `unknown region ${unknown}; this configuration has ${[...known].join(", ")}`;
-  };
   const copies = typeof replicate === "object" ? replicate : [];
   for (const [key, names] of [
     ["home", consistency === "strict" ? [] : [home]],
     ["residency", residency ?? []],
     ["replicate", copies],
   ] as const) {
-    const message = unknownRegionIn(names);
+    const named = names.filter((name) => name !== template && name !== "");
+    const message = named.map((name) => unmatchedRegion(name, [...known])).find(Boolean);
     if (message !== undefined) yield { key, message };
   }
   if (consistency === "strict") yield* faultsInGroup(zone, regions);

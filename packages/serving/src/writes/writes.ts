@@ -5,6 +5,7 @@ import {
   fenceOfResult,
   type Operation,
   type Refused,
+  type Surroundings,
   type Writer,
   writtenPaths,
 } from "@meridian/tree";
@@ -23,6 +24,7 @@ import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
+import { sitesOf } from "./zone-sites.ts";
 import { ticketBase } from "../clusters/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */
@@ -79,6 +81,10 @@ export class Writes {
   #capacity = Infinity;
   /** By the root of a store. */
   readonly #windows = new Map<string, WriteWindow>();
+  readonly #surroundings: Surroundings = {
+    regions: () => sitesOf(this.#member.topology ?? [], this.#member.tree.regions).all,
+    readsTemplates: () => this.#member.lacking?.has("safe-defaults") !== true,
+  };
 
   constructor(
     member: ServingNode,
@@ -120,7 +126,7 @@ export class Writes {
   ): WriteRefusal | undefined {
     const { tree } = this.#member;
     const refusal =
-      tree.refuseRecordWrite(operation, writer) ??
+      tree.refuseRecordWrite(operation, writer, this.#surroundings) ??
       checkWrite(this.#member, operation, () => notAdmitted(this.#member));
     if (refusal !== undefined || !tree.isRestricted) return refusal;
     return refuseOutside(tree, writer.region, () => writtenPaths(operation));

@@ -1,5 +1,5 @@
 import { globalCluster, groupOf, isInGroup, type Zone } from "@meridian/tree";
-import { regionTemplate } from "@meridian/zones";
+import { regionTemplate, unmatchedRegion } from "@meridian/zones";
 import { isGroupMember, type TopologyNode } from "../topology.ts";
 
 /** The regions of a platform, grouped by the roles of their nodes. */
@@ -79,13 +79,11 @@ function faultInGroup(
   if (degraded === "provisional" && replicate === "none") {
     return "provisional writes need a mirror: set replicate to all, or to the regions that write";
   }
-  const absent =
-    typeof replicate === "string" ? undefined : replicate.find((it) => !regional.includes(it));
-  return absent && `there is no region ${absent}; the regions are ${listOf(regional)}`;
+  return typeof replicate === "string" ? undefined : firstUnmatched(replicate, regional);
 }
 
 function faultOfRegions(zone: Zone, { all, regional }: Sites): string | undefined {
-  const { consistency, home, priority = [], residency = [], degraded } = zone;
+  const { consistency, home, residency = [], degraded } = zone;
   if (degraded === "provisional" && consistency !== "strict") {
     return (
       "provisional writes are only for strict zones: other zones " +
@@ -93,19 +91,17 @@ function faultOfRegions(zone: Zone, { all, regional }: Sites): string | undefine
     );
   }
   const homes = consistency === "regional" ? [home] : [];
-  const absent = [...homes, ...priority].find((name) => !isAmong(name, regional));
-  if (absent !== undefined) {
-    return `there is no region ${absent}; the regions are ${listOf(regional)}`;
-  }
-  if (residency.length === 0) return undefined;
-  const unknown = residency.find((name) => !isAmong(name, all));
-  if (unknown !== undefined) {
-    return `unknown region ${unknown} in the residency; the regions are ${listOf(all)}`;
-  }
+  const named = (names: readonly string[]) => names.filter((name) => name !== regionTemplate);
+  const fault = firstUnmatched(named(homes), regional) ?? firstUnmatched(named(residency), all);
+  if (fault !== undefined || residency.length === 0) return fault;
   if (consistency !== "eventual" || residency.some((name) => isAmong(name, regional))) {
     return undefined;
   }
   return `none of ${listOf(residency)} stores eventual zones; only ${listOf(regional)} can`;
+}
+
+function firstUnmatched(names: readonly string[], regions: readonly string[]): string | undefined {
+  return names.map((name) => unmatchedRegion(name, regions)).find((fault) => fault !== undefined);
 }
 
 function isAmong(name: string, regions: readonly string[]): boolean {

@@ -1,4 +1,4 @@
-import { isWithin } from "@meridian/zones";
+import { expandPrefix, isWithin } from "@meridian/zones";
 import { type AccessRule, type AccessTable, isGroup, type Verb, verbs } from "./access-table.ts";
 
 /** The rule that permits an action. */
@@ -49,14 +49,19 @@ export function isAdministrator(identities: readonly string[]): boolean {
 export class AccessRules {
   /** The table, or undefined if this version cannot read it. In that case everything is denied. */
   readonly table: AccessTable | undefined;
+  /** The regions for which a template stands. */
+  readonly regions: readonly string[];
   readonly #bindings: readonly Bound[];
+  readonly #audited: readonly string[];
   readonly #callers = new Map<string, Branch>();
   /** The rules of callers with several identities, keyed by the list of identities. */
   readonly #byIdentities = new Map<string, Branch>();
 
-  constructor(table: AccessTable | undefined) {
+  constructor(table: AccessTable | undefined, regions: readonly string[] = []) {
     this.table = table;
+    this.regions = regions;
     this.#bindings = table === undefined ? [] : boundIn(table);
+    this.#audited = table?.audit?.flatMap((prefix) => expandPrefix(prefix, regions)) ?? [];
   }
 
   /** Whether a caller may use a verb on a path. */
@@ -97,7 +102,7 @@ export class AccessRules {
     for (const { role, rules, to, matches } of this.#bindings) {
       if (!matches(identities)) continue;
       const rule = rules.find((each) => {
-        return each.verbs.includes(verb) && isWithin(path, each.prefix) && isIn(each, regions);
+        return each.verbs.includes(verb) && this.covers(each, path) && isIn(each, regions);
       });
       if (rule !== undefined) return { role, rule, to };
     }
@@ -107,14 +112,23 @@ export class AccessRules {
   /** All rules that permit any verb at a path, with the identities that they apply to. */
   who(path: string): readonly Permit[] {
     return this.#bindings.flatMap(({ role, rules, to }) => {
-      const covering = rules.filter(({ prefix }) => isWithin(path, prefix));
+      const covering = rules.filter((rule) => this.covers(rule, path));
       return covering.map((rule) => ({ role, rule, to }));
     });
   }
 
+  /** Whether a path is at or below the prefix of a rule. */
+  covers(rule: AccessRule, path: string): boolean {
+    return this.#prefixesOf(rule).some((prefix) => isWithin(path, prefix));
+  }
+
   /** Whether permitted writes to a path are audited. */
   records(path: string): boolean {
-    return this.table?.audit?.some((prefix) => isWithin(path, prefix)) === true;
+    return this.#audited.some((prefix) => isWithin(path, prefix));
+  }
+
+  #prefixesOf({ prefix, template }: AccessRule): readonly string[] {
+    return template === true ? expandPrefix(prefix, this.regions) : [prefix];
   }
 
   #branchOf(identities: readonly string[]): Branch {
@@ -134,7 +148,8 @@ export class AccessRules {
     const regions = regionsOf(identities);
     for (const { rules, matches } of this.#bindings) {
       if (!matches(identities)) continue;
-      for (const rule of rules) if (isIn(rule, regions)) add(root, rule);
+      for (const rule of rules.filter((each) => isIn(each, regions)))
+        for (const prefix of this.#prefixesOf(rule)) add(root, prefix, rule.verbs);
     }
     return root;
   }
@@ -203,7 +218,7 @@ function newBranch(): Branch {
   return { below: new Map(), permitted: 0, reached: 0 };
 }
 
-function add(root: Branch, { prefix, verbs: permitted }: AccessRule): void {
+function add(root: Branch, prefix: string, permitted: readonly Verb[]): void {
   const wanted = permitted.reduce((sum, verb) => sum | bits[verb], 0);
   let branch = root;
   branch.reached |= wanted;

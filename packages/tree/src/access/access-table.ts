@@ -28,6 +28,8 @@ export interface AccessRule {
    * applies to all callers, with or without a certificate.
    */
   readonly regions?: readonly string[];
+  /** Whether `{region}` in the prefix stands for each region. Otherwise it is a literal name. */
+  readonly template?: true;
 }
 
 /** Grants a role to callers. */
@@ -55,7 +57,7 @@ export interface AccessTable {
    * them for as long as its region is partitioned.
    */
   readonly graceMs?: number;
-  /** Confirms that the table may lock out its own writer. */
+  /** Confirms that the table may lock out its own writer, or name a region without nodes. */
   readonly forced?: true;
 }
 
@@ -198,7 +200,7 @@ function parsePrefix(value: unknown): string | Fault {
 }
 
 function parseRule(value: unknown): AccessRule | Fault {
-  const fields = fieldsOf(value, "a rule", ["prefix", "verbs", "regions"]);
+  const fields = fieldsOf(value, "a rule", ["prefix", "verbs", "regions", "template"]);
   if (typeof fields === "string") return new Fault(fields);
   const prefix = parsePrefix(fields.get("prefix"));
   if (prefix instanceof Fault) return prefix;
@@ -206,11 +208,15 @@ function parseRule(value: unknown): AccessRule | Fault {
   if (!Array.isArray(wanted) || wanted.length === 0 || !wanted.every(isVerb)) {
     return new Fault(`verbs must be a list of ${verbs.join(", ")}`);
   }
-  if (!fields.has("regions")) return { prefix, verbs: wanted };
+  const template = fields.get("template");
+  if (template !== undefined && template !== true)
+    return new Fault("template must be true or absent");
+  const rule: AccessRule = { prefix, verbs: wanted, ...(template && { template }) };
+  if (!fields.has("regions")) return rule;
   const regions = fields.get("regions");
   const isSound = Array.isArray(regions) && regions.length > 0 && regions.every(isText);
   if (!isSound) return new Fault("regions must be a list of names, or absent");
-  return { prefix, verbs: wanted, regions };
+  return { ...rule, regions };
 }
 
 function parseBinding(value: unknown): AccessBinding | Fault {
@@ -222,8 +228,8 @@ function parseBinding(value: unknown): AccessBinding | Fault {
   return typeof to === "string" ? new Fault(to) : { role, to };
 }
 
-/** Describes what is wrong with an identity in a binding, or returns undefined. */
-export function faultOfIdentity(text: string): string | undefined {
+/** The form that every release demands of a stored identity. See `unmatchedIdentity`. */
+function faultOfIdentity(text: string): string | undefined {
   if (text === "anyone") return undefined;
   if (text.length > 512) return "an identity must not exceed 512 characters";
   if (text.startsWith("super:")) return "super: identities have full access and do not need a role";

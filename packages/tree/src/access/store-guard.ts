@@ -18,7 +18,7 @@ import { storesPath } from "../stores/store-table.ts";
 import { accountsName } from "../values/versioned-roots.ts";
 import { refuseWrite, verbsOfWrites } from "./access-check.ts";
 import { AccessRules, isAdministrator } from "./access-rules.ts";
-import { type AccessTable, systemPath, type Verb } from "./access-table.ts";
+import { systemPath, type Verb } from "./access-table.ts";
 import { type EtcdRoots, noEtcdRoots } from "./etcd-roots.ts";
 import {
   isClientOf,
@@ -63,7 +63,7 @@ export class StoreGuard {
 
   constructor(
     table: readonly StoreRecord[],
-    rules: AccessTable | undefined,
+    rules: AccessRules | undefined,
     { present, past }: EtcdRoots = noEtcdRoots,
   ) {
     const stores = table.filter(({ state }) => state !== "deleted");
@@ -80,7 +80,7 @@ export class StoreGuard {
     this.#closed = closedAmong(this.closedRoots, stores);
     for (const [root, untilMs] of past) this.#closedUntilMs.set(root, untilMs);
     this.hasAccounts = present.size + past.size > 0;
-    this.#naming = new AccessRules(rules && namingPartOf(rules));
+    this.#naming = new AccessRules(rules?.table && namingPartOf(rules.table), rules?.regions);
     this.roots = [...this.#private.entries()].map(([root]) => root);
     this.paths = [...this.roots, ...tables];
     this.hides = this.#private.size + this.#secrets.size + this.#deleted.size + past.size > 0;

@@ -1,6 +1,6 @@
 import { utf8Text } from "@meridian/merge";
 import { quotasPath } from "@meridian/zones";
-import { parseQuotas } from "./quota-table.ts";
+import { parseQuotas, type Quota, quotasInForce } from "./quota-table.ts";
 import type { Founding } from "../command.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { nothing } from "../nodes/znode.ts";
@@ -12,6 +12,7 @@ const countedMax = 10_000;
 interface CountedState {
   readonly nodes: NodeStore;
   readonly founding: Founding | undefined;
+  readonly regions: readonly string[];
 }
 
 /**
@@ -20,14 +21,23 @@ interface CountedState {
  */
 export function switchQuotas(state: CountedState): void {
   if (state.founding === undefined) return;
-  const quotas = parseQuotas(utf8Text(state.nodes.get(quotasPath)?.data ?? nothing));
-  // An unreadable table comes from a newer release. Treat it as having no quotas.
-  state.nodes.quotas.replace(typeof quotas === "string" ? [] : quotas);
+  state.nodes.quotas.replace(quotasInForce(tableOf(state), state.regions));
   countOn(state);
+}
+
+/** Gives a new region its quotas of the templates, and takes those of a removed region away. */
+export function refillQuotas(state: CountedState): void {
+  if (tableOf(state).some(({ template }) => template)) switchQuotas(state);
 }
 
 /** Counts the next batch of nodes that predate their quota. */
 export function countOn(state: CountedState): void {
   const { nodes } = state;
   nodes.quotas.count(nodes, countedMax);
+}
+
+/** An unreadable table comes from a newer release, and counts as having no quotas. */
+function tableOf({ nodes }: CountedState): readonly Quota[] {
+  const quotas = parseQuotas(utf8Text(nodes.get(quotasPath)?.data ?? nothing));
+  return typeof quotas === "string" ? [] : quotas;
 }

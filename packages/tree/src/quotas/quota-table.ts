@@ -1,5 +1,5 @@
 import { parseJson } from "@meridian/merge";
-import { quote, validatePrefix } from "@meridian/zones";
+import { expandPrefix, quote, validatePrefix } from "@meridian/zones";
 
 const quotasMax = 1_000;
 
@@ -10,6 +10,22 @@ export interface Quota {
   readonly nodesMax: number | undefined;
   /** Maximum total size of the data and UTF-8 paths, in bytes. Unlimited if undefined. */
   readonly bytesMax: number | undefined;
+  /** Whether `{region}` in the path stands for each region. Otherwise it is a literal name. */
+  readonly template?: true;
+}
+
+/** Replaces each template by one quota for each region. A path's own quota takes precedence. */
+export function quotasInForce<Entry extends Partial<Quota> & Pick<Quota, "path">>(
+  table: readonly Entry[],
+  regions: readonly string[],
+): readonly Omit<Entry, "template">[] {
+  const taken = new Set(table.map(({ path }) => path));
+  return table.flatMap(({ template, ...quota }) => {
+    if (template !== true) return [quota];
+    const paths = expandPrefix(quota.path, regions).filter((path) => !taken.has(path));
+    for (const path of paths) taken.add(path);
+    return paths.map((path) => ({ ...quota, path }));
+  });
 }
 
 /** Parses quotas from JSON text, or describes what is wrong with it. Empty text means no quotas. */
@@ -31,7 +47,7 @@ export function parseQuotas(text: string): readonly Quota[] | string {
   return [...quotas.values()];
 }
 
-const keys: readonly string[] = ["path", "nodesMax", "bytesMax"];
+const keys: readonly string[] = ["path", "nodesMax", "bytesMax", "template"];
 
 function parseQuota(value: unknown): Quota | string {
   if (typeof value !== "object" || value === null) return "a quota must be an object";
@@ -49,7 +65,9 @@ function parseQuota(value: unknown): Quota | string {
   if (nodesMax === undefined && bytesMax === undefined) {
     return "nodesMax, bytesMax or both must be set";
   }
-  return { path, nodesMax, bytesMax };
+  const template = fields.get("template");
+  if (template !== undefined && template !== true) return "template must be true or absent";
+  return { path, nodesMax, bytesMax, ...(template && { template }) };
 }
 
 function isBound(value: unknown): value is number | undefined {

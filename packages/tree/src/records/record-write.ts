@@ -21,6 +21,7 @@ import {
   systemRecords,
 } from "./records.ts";
 import { refuseStoreWrite, refuseSubtreeDeletion } from "./store-write.ts";
+import { type Surroundings, unmatchedEntry } from "./unmatched-entries.ts";
 
 /** The origin of a write. */
 export interface Writer {
@@ -38,12 +39,13 @@ type Change = Extract<Step, { kind: "create" | "set" | "delete" | "set-acl" | "p
 /**
  * Validates what a write would do below `/meridian`, and to stores. A node calls this before the
  * write enters a log: logs of earlier releases hold writes that it refuses, and must replay to the
- * same state.
+ * same state. The names in a table are checked only with `surroundings`.
  */
 export function refuseRecordWrite(
   state: State,
   operation: Operation,
   writer: Writer,
+  surroundings?: Surroundings,
 ): RecordRefusal | undefined {
   const whole = operation.kind === "provisional" ? operation.operation : operation;
   const steps: readonly Step[] =
@@ -58,7 +60,7 @@ export function refuseRecordWrite(
       hasStores && isNodeWrite(step)
         ? refuseStoreWrite(state, step, writer.identities ?? [], whole !== operation)
         : undefined;
-    const refusal = ofStore ?? refuseStep(state, step, operation.kind, writer);
+    const refusal = ofStore ?? refuseStep(state, step, operation.kind, writer, surroundings);
     if (refusal !== undefined) return { ...refusal, part };
   }
   return hasStores ? refuseSubtreeDeletion(state, whole, writer.identities) : undefined;
@@ -78,13 +80,14 @@ function refuseStep(
   step: Step,
   way: Operation["kind"],
   writer: Writer,
+  surroundings: Surroundings | undefined,
 ): Failure | undefined {
   if (step.kind === "clear-keys") return refuseRange(state, step);
   if ((step.kind === "create" || step.kind === "set") && step.path.endsWith(accountsEnd))
     return refuseAccounts(step.path, writer);
   if (!("path" in step) || !step.path.startsWith(tablesPath)) return undefined;
   if (step.kind === "check" || step.kind === "expect" || step.kind === "compare") return undefined;
-  return refuseChange(state, step, way, writer);
+  return refuseChange(state, step, way, writer, surroundings);
 }
 
 /** Accounts close their root, so a caller that wrote them could shut others out of any subtree. */
@@ -99,12 +102,13 @@ function refuseChange(
   step: Change,
   way: Operation["kind"],
   writer: Writer,
+  surroundings: Surroundings | undefined,
 ): Failure | undefined {
   // A door may write a client's keys under the identity of its node.
   if (way !== "values" && isOfServer(writer) && recordAt(step.path)?.writer !== "founder")
     return undefined;
   const { identities = [] } = writer;
-  const fault = faultOfChange(step) ?? faultOfData(state, step, way, identities);
+  const fault = faultOfChange(step) ?? faultOfData(state, step, way, identities, surroundings);
   if (fault === undefined) return undefined;
   // A restore by an earlier release creates each node, and leaves an equal one alone.
   const exists =
@@ -148,6 +152,7 @@ function faultOfData(
   change: Change,
   way: Operation["kind"],
   identities: readonly string[],
+  surroundings: Surroundings | undefined,
 ): Fault | undefined {
   if (!("data" in change) || change.data === undefined) return undefined;
   const { path, data } = change;
@@ -156,7 +161,8 @@ function faultOfData(
     const fault = recordAt(path)?.faultOf?.(data, identities, state);
     if (fault !== undefined) return fault;
   }
-  return path === zonesPath ? faultOfRoots(state, data) : undefined;
+  if (path === zonesPath) return faultOfRoots(state, data);
+  return surroundings && unmatchedEntry(state, { path, data }, identities, surroundings);
 }
 
 /** A new zone would create its root in a record, or give the record to another cluster. */

@@ -54,6 +54,7 @@ export function mirrorNodes(state: State, nodes: readonly Change[]): void {
   if (draft.regionsChanged) switchRegions(state, draft);
   if (draft.zonesChanged) switchZones(state, draft);
   if (draft.accessChanged) state.readAccess();
+  if (draft.regionsChanged) state.refillTemplates();
   if (draft.accessChanged || draft.storesChanged) state.stores.review();
   if (draft.accountsChanged) state.stores.reviewAccounts(0);
   state.nodes.settle();

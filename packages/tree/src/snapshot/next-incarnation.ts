@@ -5,7 +5,7 @@ import type { Founding } from "../command.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
-import { parseQuotas } from "../quotas/quota-table.ts";
+import { parseQuotas, quotasInForce } from "../quotas/quota-table.ts";
 import type { FormerHome } from "../requests/former-homes.ts";
 import { pathsOf, type RememberedRequest, withheld } from "../requests/request-table.ts";
 import { jumpsPastStores } from "../stores/store-move.ts";
@@ -49,7 +49,7 @@ export function* nextIncarnation(
   const own = zones.zones.filter(({ home }) => home === founding.cluster);
   const jumps = jumpsPastStores(header.jumps ?? [], header.index, own);
   yield { kind: "header", founding, ...header, ...(jumps.length > 0 && { jumps }) };
-  yield* quotaRecords(quotas);
+  yield* quotaRecords(quotas, founding.regions);
   for (const given of withRoots(copy, roots)) {
     yield* besideNodes(given, holding);
     const record = lasting(given);
@@ -139,10 +139,13 @@ function skipping(record: NodeRecord, gap: number): NodeRecord {
 }
 
 /** Returns the quota records. Usage is counted as the nodes are restored. */
-function quotaRecords(table: Uint8Array): readonly SnapshotRecord[] {
+function quotaRecords(table: Uint8Array, regions: readonly string[]): readonly SnapshotRecord[] {
   const quotas = parseQuotas(utf8Text(table));
   if (typeof quotas === "string") return [];
-  return quotas.map((quota) => ({ kind: "quota", quota: { ...quota, countedTo: undefined } }));
+  return quotasInForce(quotas, regions).map((quota) => ({
+    kind: "quota",
+    quota: { ...quota, countedTo: undefined },
+  }));
 }
 
 /** The record of a node without data or history. */

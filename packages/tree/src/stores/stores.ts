@@ -153,11 +153,9 @@ export class Stores {
     // An unreadable list comes from a newer release, so the old one stays in effect.
     if (typeof former !== "string") this.#former = former;
     const kept = stillGuarded(this.#former, table);
-    const ofTable = new StoreGuard(table, rules?.table);
+    const ofTable = new StoreGuard(table, rules);
     const isAll = kept.length + authentication.present.size + authentication.past.size === 0;
-    const guard = isAll
-      ? ofTable
-      : new StoreGuard([...kept, ...table], rules?.table, authentication);
+    const guard = isAll ? ofTable : new StoreGuard([...kept, ...table], rules, authentication);
     this.guard = records.length > 0 || guard.hides ? guard : undefined;
     this.writeGuard = this.hasStates && ofTable.roots.length > 0 ? ofTable : undefined;
   }

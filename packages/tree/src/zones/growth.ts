@@ -64,6 +64,7 @@ export function grow(state: State, index: number, timeMs: number, growth: Growth
     }
   }
   state.founding = { ...founding, regions };
+  state.refillTemplates();
   const draft = state.draft(index, timeMs);
   if (zones.byteLength > 0 && node !== undefined) {
     draft.change(node, zones, () => node.count(index, timeMs));

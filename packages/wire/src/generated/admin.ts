@@ -45,6 +45,7 @@ import {
   TestAccessResponse,
   TokenList,
   readBackupStatus,
+  readUnconfirmedRegion,
   readZoneBackup,
   type IAccessPolicy,
   type IAuditWritesRequest,
@@ -84,8 +85,10 @@ import {
   type ITestAccessRequest,
   type ITestAccessResponse,
   type ITokenList,
+  type IUnconfirmedRegion,
   type IZoneBackup,
   writeBackupStatus,
+  writeUnconfirmedRegion,
   writeZoneBackup,
 } from "./management.ts";
 import {
@@ -2420,6 +2423,8 @@ export interface IZonePlan {
   readonly effects: readonly string[];
   /** The paths whose owner, mirrors or kind of values would change. Set only by PlanZone. */
   readonly ranges: readonly IZoneRange[];
+  /** After a `PutZone` that restricts the data further: the regions that may still serve it. */
+  readonly unconfirmed: readonly IUnconfirmedRegion[];
 }
 /** Codec of ZonePlan. */
 export const ZonePlan: Codec<IZonePlan> = codec("ZonePlan", writeZonePlan, readZonePlan);
@@ -2454,6 +2459,12 @@ export function writeZonePlan(m: Encodable<IZonePlan>, w: Writer): void {
       writeZoneRange(item, w);
       w.end(start);
     }
+  if (m.unconfirmed !== undefined)
+    for (const item of m.unconfirmed) {
+      const start = w.begin(58);
+      writeUnconfirmedRegion(item, w);
+      w.end(start);
+    }
 }
 
 export function readZonePlan(r: Reader): IZonePlan {
@@ -2463,6 +2474,7 @@ export function readZonePlan(r: Reader): IZonePlan {
   const misfitsValue: IZoneMisfit[] = [];
   const effectsValue: string[] = [];
   const rangesValue: IZoneRange[] = [];
+  const unconfirmedValue: IUnconfirmedRegion[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2484,6 +2496,9 @@ export function readZonePlan(r: Reader): IZonePlan {
       case 50:
         rangesValue.push(readNested(r, readZoneRange));
         break;
+      case 58:
+        unconfirmedValue.push(readNested(r, readUnconfirmedRegion));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2495,6 +2510,7 @@ export function readZonePlan(r: Reader): IZonePlan {
     misfits: misfitsValue,
     effects: effectsValue,
     ranges: rangesValue,
+    unconfirmed: unconfirmedValue,
   };
 }
 

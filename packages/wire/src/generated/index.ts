@@ -706,6 +706,8 @@ export {
   type IAccessRole,
   AccessGroup,
   type IAccessGroup,
+  UnconfirmedRegion,
+  type IUnconfirmedRegion,
   AccessPolicy,
   type IAccessPolicy,
   GetAccessRulesRequest,

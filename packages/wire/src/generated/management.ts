@@ -280,12 +280,19 @@ export function readCountedQuota(r: Reader): ICountedQuota {
 
 /** Sets a quota. */
 export interface ISetQuotaRequest {
-  /** The quota. It needs at least one limit, and replaces both limits of an earlier one. */
+  /**
+   * The path and its new limits. A limit of 0 stays as it is. With `{region}` as a component of
+   * the path, each region's subtree gets these limits.
+   */
   readonly quota: IQuota | undefined;
   /** How long to wait until the quota is enforced. Defaults to 10 s. */
   readonly waitMs: number;
   /** Options. */
   readonly options: IStepOptions | undefined;
+  /** Removes the limit on the number of znodes. */
+  readonly liftNodes: boolean;
+  /** Removes the limit on their size. */
+  readonly liftBytes: boolean;
 }
 /** Codec of SetQuotaRequest. */
 export const SetQuotaRequest: Codec<ISetQuotaRequest> = codec(
@@ -308,12 +315,20 @@ export function writeSetQuotaRequest(m: Encodable<ISetQuotaRequest>, w: Writer):
     writeStepOptions(m.options, w);
     w.end(start);
   }
+  if (m.liftNodes !== undefined && m.liftNodes !== false) {
+    w.bool(32, m.liftNodes);
+  }
+  if (m.liftBytes !== undefined && m.liftBytes !== false) {
+    w.bool(40, m.liftBytes);
+  }
 }
 
 export function readSetQuotaRequest(r: Reader): ISetQuotaRequest {
   let quotaValue: IQuota | undefined;
   let waitMsValue = 0;
   let optionsValue: IStepOptions | undefined;
+  let liftNodesValue = false;
+  let liftBytesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -326,11 +341,23 @@ export function readSetQuotaRequest(r: Reader): ISetQuotaRequest {
       case 26:
         optionsValue = readNested(r, readStepOptions);
         break;
+      case 32:
+        liftNodesValue = r.uint32() !== 0;
+        break;
+      case 40:
+        liftBytesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { quota: quotaValue, waitMs: waitMsValue, options: optionsValue };
+  return {
+    quota: quotaValue,
+    waitMs: waitMsValue,
+    options: optionsValue,
+    liftNodes: liftNodesValue,
+    liftBytes: liftBytesValue,
+  };
 }
 
 /** Result of setting a quota. */
@@ -487,7 +514,7 @@ export function readRemoveQuotaResponse(r: Reader): IRemoveQuotaResponse {
 
 /** Permits verbs on a subtree. */
 export interface IAccessRule {
-  /** Root of the subtree. */
+  /** Root of the subtree. One component may be `{region}`, which stands for each region. */
   readonly prefix: string;
   /** The verbs: read, list, watch, create, write, delete, lock or admin. */
   readonly verbs: readonly string[];
@@ -628,6 +655,52 @@ export function readAccessGroup(r: Reader): IAccessGroup {
   return { name: nameValue, identities: identitiesValue };
 }
 
+/**
+ * A region that has not confirmed in time that it knows of a withdrawal of access. The withdrawal
+ * is stored, and takes effect there once its nodes are connected.
+ */
+export interface IUnconfirmedRegion {
+  /** Name of the region. */
+  readonly region: string;
+  /** Its nodes that have not confirmed. */
+  readonly nodes: readonly string[];
+}
+/** Codec of UnconfirmedRegion. */
+export const UnconfirmedRegion: Codec<IUnconfirmedRegion> = codec(
+  "UnconfirmedRegion",
+  writeUnconfirmedRegion,
+  readUnconfirmedRegion,
+);
+
+export function writeUnconfirmedRegion(m: Encodable<IUnconfirmedRegion>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.string(10, m.region);
+  }
+  if (m.nodes !== undefined)
+    for (const item of m.nodes) {
+      w.string(18, item);
+    }
+}
+
+export function readUnconfirmedRegion(r: Reader): IUnconfirmedRegion {
+  let regionValue = "";
+  const nodesValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 18:
+        nodesValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { region: regionValue, nodes: nodesValue };
+}
+
 /** The access rules of a platform. */
 export interface IAccessPolicy {
   /** Whether the platform has no access rules, so that every caller has full access. */
@@ -642,6 +715,8 @@ export interface IAccessPolicy {
   readonly graceMs: number;
   /** The whole table in the format of /meridian/access. Empty if the platform has no rules. */
   readonly json: string;
+  /** After a revocation, or the first grant: the regions that may still go by the old rules. */
+  readonly unconfirmed: readonly IUnconfirmedRegion[];
 }
 /** Codec of AccessPolicy. */
 export const AccessPolicy: Codec<IAccessPolicy> = codec(
@@ -676,6 +751,12 @@ export function writeAccessPolicy(m: Encodable<IAccessPolicy>, w: Writer): void 
   if (m.json !== undefined && m.json !== "") {
     w.string(50, m.json);
   }
+  if (m.unconfirmed !== undefined)
+    for (const item of m.unconfirmed) {
+      const start = w.begin(58);
+      writeUnconfirmedRegion(item, w);
+      w.end(start);
+    }
 }
 
 export function readAccessPolicy(r: Reader): IAccessPolicy {
@@ -685,6 +766,7 @@ export function readAccessPolicy(r: Reader): IAccessPolicy {
   const auditedValue: string[] = [];
   let graceMsValue = 0;
   let jsonValue = "";
+  const unconfirmedValue: IUnconfirmedRegion[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -706,6 +788,9 @@ export function readAccessPolicy(r: Reader): IAccessPolicy {
       case 50:
         jsonValue = readString(r);
         break;
+      case 58:
+        unconfirmedValue.push(readNested(r, readUnconfirmedRegion));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -717,6 +802,7 @@ export function readAccessPolicy(r: Reader): IAccessPolicy {
     audited: auditedValue,
     graceMs: graceMsValue,
     json: jsonValue,
+    unconfirmed: unconfirmedValue,
   };
 }
 
@@ -776,7 +862,10 @@ export interface IChangeAccessRequest {
    * and one without regions revokes them for all regions.
    */
   readonly rule: IAccessRule | undefined;
-  /** Applies the change even if it leaves the caller unable to edit the rules. */
+  /**
+   * Applies the change even if it leaves the caller unable to edit the rules, or names a region
+   * without nodes.
+   */
   readonly force: boolean;
   /** Options. */
   readonly options: IStepOptions | undefined;
@@ -1123,6 +1212,8 @@ export interface IRevocationList {
   readonly revocations: readonly IRevocation[];
   /** After revoking a serial number: the nodes that could not be asked whether they use it. */
   readonly unchecked: readonly string[];
+  /** After a revocation: the regions that may still accept the certificate. */
+  readonly unconfirmed: readonly IUnconfirmedRegion[];
 }
 /** Codec of RevocationList. */
 export const RevocationList: Codec<IRevocationList> = codec(
@@ -1142,11 +1233,18 @@ export function writeRevocationList(m: Encodable<IRevocationList>, w: Writer): v
     for (const item of m.unchecked) {
       w.string(18, item);
     }
+  if (m.unconfirmed !== undefined)
+    for (const item of m.unconfirmed) {
+      const start = w.begin(26);
+      writeUnconfirmedRegion(item, w);
+      w.end(start);
+    }
 }
 
 export function readRevocationList(r: Reader): IRevocationList {
   const revocationsValue: IRevocation[] = [];
   const uncheckedValue: string[] = [];
+  const unconfirmedValue: IUnconfirmedRegion[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1156,11 +1254,18 @@ export function readRevocationList(r: Reader): IRevocationList {
       case 18:
         uncheckedValue.push(readString(r));
         break;
+      case 26:
+        unconfirmedValue.push(readNested(r, readUnconfirmedRegion));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { revocations: revocationsValue, unchecked: uncheckedValue };
+  return {
+    revocations: revocationsValue,
+    unchecked: uncheckedValue,
+    unconfirmed: unconfirmedValue,
+  };
 }
 
 /** Revokes certificates. */
@@ -1487,6 +1592,8 @@ export function readListTokensRequest(r: Reader): IListTokensRequest {
 export interface ITokenList {
   /** All of them, oldest first. An expired one is listed until it is revoked. */
   readonly tokens: readonly IIssuedToken[];
+  /** After a revocation: the regions that may still accept the bearer token. */
+  readonly unconfirmed: readonly IUnconfirmedRegion[];
 }
 /** Codec of TokenList. */
 export const TokenList: Codec<ITokenList> = codec("TokenList", writeTokenList, readTokenList);
@@ -1498,21 +1605,31 @@ export function writeTokenList(m: Encodable<ITokenList>, w: Writer): void {
       writeIssuedToken(item, w);
       w.end(start);
     }
+  if (m.unconfirmed !== undefined)
+    for (const item of m.unconfirmed) {
+      const start = w.begin(18);
+      writeUnconfirmedRegion(item, w);
+      w.end(start);
+    }
 }
 
 export function readTokenList(r: Reader): ITokenList {
   const tokensValue: IIssuedToken[] = [];
+  const unconfirmedValue: IUnconfirmedRegion[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         tokensValue.push(readNested(r, readIssuedToken));
         break;
+      case 18:
+        unconfirmedValue.push(readNested(r, readUnconfirmedRegion));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { tokens: tokensValue };
+  return { tokens: tokensValue, unconfirmed: unconfirmedValue };
 }
 
 /** Revokes an issued bearer token. */

@@ -417,6 +417,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 misfits: { rule: "repeated", type: "ZoneMisfit", id: 4 },
                 effects: { rule: "repeated", type: "string", id: 5 },
                 ranges: { rule: "repeated", type: "ZoneRange", id: 6 },
+                unconfirmed: { rule: "repeated", type: "UnconfirmedRegion", id: 7 },
               },
             },
             ZoneRange: {
@@ -2194,6 +2195,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 quota: { type: "Quota", id: 1 },
                 waitMs: { type: "uint32", id: 2, protoName: "wait_ms" },
                 options: { type: "StepOptions", id: 3 },
+                liftNodes: { type: "bool", id: 4, protoName: "lift_nodes" },
+                liftBytes: { type: "bool", id: 5, protoName: "lift_bytes" },
               },
             },
             SetQuotaResponse: {
@@ -2233,6 +2236,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 identities: { rule: "repeated", type: "string", id: 2 },
               },
             },
+            UnconfirmedRegion: {
+              fields: {
+                region: { type: "string", id: 1 },
+                nodes: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
             AccessPolicy: {
               fields: {
                 isOpen: { type: "bool", id: 1, protoName: "is_open" },
@@ -2241,6 +2250,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 audited: { rule: "repeated", type: "string", id: 4 },
                 graceMs: { type: "uint64", id: 5, protoName: "grace_ms" },
                 json: { type: "string", id: 6 },
+                unconfirmed: { rule: "repeated", type: "UnconfirmedRegion", id: 7 },
               },
             },
             GetAccessRulesRequest: {
@@ -2290,6 +2300,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 revocations: { rule: "repeated", type: "Revocation", id: 1 },
                 unchecked: { rule: "repeated", type: "string", id: 2 },
+                unconfirmed: { rule: "repeated", type: "UnconfirmedRegion", id: 3 },
               },
             },
             RevokeCertificateRequest: {
@@ -2329,7 +2340,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             ListTokensRequest: { fields: { options: { type: "StepOptions", id: 1 } } },
-            TokenList: { fields: { tokens: { rule: "repeated", type: "IssuedToken", id: 1 } } },
+            TokenList: {
+              fields: {
+                tokens: { rule: "repeated", type: "IssuedToken", id: 1 },
+                unconfirmed: { rule: "repeated", type: "UnconfirmedRegion", id: 2 },
+              },
+            },
             RevokeTokenRequest: {
               fields: { name: { type: "string", id: 1 }, options: { type: "StepOptions", id: 2 } },
             },

@@ -118,7 +118,7 @@ test("nothing that other regions say of themselves has restricted names or value
 });
 
 test.each([
-  [["/patients", "--residency", "eu-wets"], "eu-wets is not a region of this platform"],
+  [["/patients", "--residency", "eu-wets"], "there is no region eu-wets"],
   [["/patients", "--residency", "apac"], "excludes the home, eu-west"],
   [["/global/eu", "--residency", "eu-west"], "the global tier also stores its log in"],
 ])("zone put %s is refused with the cause", async (flags, cause) => {

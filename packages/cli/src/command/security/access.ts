@@ -126,7 +126,10 @@ function changing(command: Command): Command {
   return command
     .option("--verbs <verb,...>", `${verbs.join(", ")}, or all`, verbsOf)
     .option("--role <name>", "role that holds the rule (default: a role for this identity only)")
-    .option("--force", "apply the change even if it removes your own access to the rules");
+    .option(
+      "--force",
+      "apply the change even if it locks you out, or names a region without nodes",
+    );
 }
 
 function verbsOf(text: string): readonly Verb[] {
