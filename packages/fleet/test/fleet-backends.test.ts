@@ -51,6 +51,11 @@ test.each([
   [["backend:", "  address: redis://r"], /:11:\d+: regions\.a\.backend\.address: .*or meridian/],
   [["backend:", "  - address: etcd://e", "    rot: /a"], /:12:\d+: .*rot: unknown key/],
   [["backend:", "  address: etcd://e", "  auth: /{zone}"], /:12:\d+: .*backend\.auth: .*\{node\}/],
+  [
+    ["backend:", "  - address: etcd://e", "  - { address: meridian, root: /regions/a/ectd }"],
+    /:12:\d+: .*no backend has this root: use \/regions\/a\/etcd/,
+  ],
+  [["backend:", "  address: consul://c/app/?dc=dc2"], /:11:\d+: .*has a query/],
   [["backendPolicy:", "  dwellMs: 1"], /:11:\d+: regions\.a\.backendPolicy\.dwellMs/],
 ])("a mistake in %j is refused at its line", (lines, message) => {
   expect(() => fleetWith(...lines)).toThrow(message);

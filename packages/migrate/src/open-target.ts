@@ -3,8 +3,8 @@ import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
 import {
   accountsName,
+  admitsAll,
   authenticationIn,
-  isPrivate,
   isWithin,
   joinPath,
   permission,
@@ -56,7 +56,7 @@ export async function refuseOpenTarget(
 ): Promise<void> {
   if (protection === undefined || acceptOpen === true) return;
   const store = (await visibleStores(meridian))?.find(({ root }) => isWithin(to, root));
-  if (store !== undefined && isPrivate(store) && store.noClientCerts !== true) return;
+  if (store !== undefined && !admitsAll(store)) return;
   const hasUsers = await hasAuthenticationAt(meridian, store?.root ?? to);
   if (hasUsers === true) return;
   const state = hasUsers === false ? "would be open" : "may be open (you may not read its users)";
@@ -67,7 +67,7 @@ export async function refuseOpenTarget(
   );
 }
 
-/** Whether the etcd door at a root asks for a login; undefined if the caller may not know. */
+/** Whether etcd's authentication closes a root; undefined if the caller may not know. */
 async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
   try {
     const { data } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });

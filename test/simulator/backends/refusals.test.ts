@@ -9,15 +9,23 @@ const [a, b] = [`${root}/a`, `${root}/b`];
 test("a backend with credentials joins only a closed root, and then keeps serving", async () => {
   const guards = { needsClosedRoot: true, keepsData: true };
   const region = await startRegion(1, { guards, old: { a: "secret" }, prepare: () => {} });
-  const { scene, client, outcome, status, values, level } = region;
+  const { scene, group, status, values, level } = region;
   await scene.run(5_000);
   const reason = expect.stringContaining("acceptOpen");
   expect(status()).toMatchObject([{ state: "away", reason }]);
   expect(values()).toEqual({});
 
   const path = `${root}/${accountsName}`;
-  const data = Buffer.from('{"enabled":true}');
-  expect(await outcome(client.write({ create: { path, data, parents: true } }))).toBe("");
+  const data = Buffer.from('{"enabled":true,"closesRoot":true}');
+  const operation = { kind: "create", path, data, mode: "persistent", ttlMs: 0 } as const;
+  const issued = {
+    session: 0,
+    sequence: 0,
+    acknowledged: 0,
+    timeMs: 1,
+    identities: ["super:node"],
+  };
+  group.leader?.replica.propose({ ...issued, operation: { ...operation, parents: true } });
   await level();
   expect([status()[0]?.open, values()]).toEqual([false, { [a]: "secret" }]);
 });

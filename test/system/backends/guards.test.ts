@@ -9,6 +9,7 @@ import { Cluster } from "../support/cluster.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { python, sdkClient } from "./key-clients.ts";
 import { callConsul, masterToken, startConsul } from "./real-consul.ts";
+import { callEtcd } from "./real-etcd.ts";
 import { consul, etcd, level, RealSystem, root, untilAll, zookeeper } from "./real-systems.ts";
 
 test("ACLs of ZooKeeper hold at a door in front of it", async (context) => {
@@ -79,3 +80,41 @@ test("a quota refuses Meridian's clients, and hides nothing of the backend", asy
   await native.own("/app/lock", "native");
   expect(await sdk.read("/app/lock")).toMatchObject({ text: "native", isOwned: true });
 });
+
+test("an etcd with a login joins once the door has authentication", async (context) => {
+  context.skip(!etcd.isThere, `needs etcd: ${etcd.remedy}`);
+  await using scratch = new Scratch("backend-login");
+  await using system = await RealSystem.start(etcd);
+  await system.client().write("/app/key", "secret");
+  const [auth, listen] = [join(scratch.path, "auth"), `127.0.0.1:${await claimPorts("servers")}`];
+  writeFileSync(auth, "root:secret\n");
+  const backend = { address: system.address, root, auth };
+  const doors = { etcd: { listen, root } };
+  await using cluster = await Cluster.start(scratch, 1, { backend, doors });
+  await untilAll(cluster, ({ reason }) => reason.includes("is open to every client"));
+  await callEtcd(listen, "auth/user/add", { name: "root", password: "secret" });
+  await callEtcd(listen, "auth/user/grant", { user: "root", role: "root" });
+  await callEtcd(listen, "auth/enable", {});
+  await level(cluster);
+  const read = [`--endpoints=${listen}`, "--user=root:secret", "get", "/app/key"];
+  expect(execFileSync("etcdctl", read, { encoding: "utf8" })).toBe("/app/key\nsecret\n");
+  expect(await cluster.run(["get", `${root}/app/key`])).toMatchObject({ code: 6 });
+});
+
+test.for([etcd, zookeeper, consul])(
+  "a $name with other data is no standby",
+  async (kind, context) => {
+    context.skip(!kind.isThere || !etcd.isThere, `needs: ${kind.remedy}; ${etcd.remedy}`);
+    await using scratch = new Scratch("backend-standby");
+    await using first = await RealSystem.start(etcd);
+    await using second = await RealSystem.start(kind);
+    const native = second.client();
+    await native.write("/app/own", "mine");
+    const backend = [first, second].map(({ address }) => ({ address, root }));
+    await using cluster = await Cluster.start(scratch, 1, { backend });
+    await untilAll(cluster, ({ name, state, reason }) => {
+      return name === first.address ? state === "connected" : reason.includes("`overwrite: true`");
+    });
+    expect(await native.read("/app/own")).toMatchObject({ text: "mine" });
+  },
+);

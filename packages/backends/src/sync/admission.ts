@@ -1,4 +1,11 @@
-import { accountsName, isPrivate, isWithin, joinPath, parseJson, type Tree } from "@meridian/tree";
+import {
+  accountsName,
+  admitsAll,
+  authenticationIn,
+  isWithin,
+  joinPath,
+  type Tree,
+} from "@meridian/tree";
 import type { Backend, BackendConnection, BackendNode } from "../backend.ts";
 import { OwnNodes } from "../own-nodes.ts";
 import type { LinkContext } from "./link-context.ts";
@@ -37,10 +44,9 @@ export function isExposed({ backend, root, regionLog }: LinkContext): boolean {
 
 function isClosed(tree: Tree, { root, top }: Backend): boolean {
   const store = tree.stores.records.find((it) => isWithin(top, it.root));
-  if (store !== undefined && isPrivate(store) && store.noClientCerts !== true) return true;
-  const accounts = tree.get(joinPath(store?.root ?? root, accountsName))?.data ?? [];
-  const { enabled } = (parseJson(Buffer.from(accounts).toString()) ?? {}) as { enabled?: unknown };
-  return enabled === true;
+  if (store !== undefined && !admitsAll(store)) return true;
+  const accounts = tree.get(joinPath(store?.root ?? root, accountsName));
+  return accounts !== undefined && authenticationIn(accounts.data) === "root";
 }
 
 async function hasJoined(context: LinkContext, connection: BackendConnection): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { faultOfAddress, parseSource, sourceForm } from "@meridian/connectors/address";
+import { faultOfAddress, parseSource, sourceForm, usualTarget } from "@meridian/connectors/address";
 import * as z from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
@@ -105,6 +105,22 @@ export const backendPolicySchema: z.ZodType<BackendPolicy> = z.strictObject({
     .exactOptional()
     .describe("Only reports a failover as an event, without performing it."),
 });
+
+/** Finds the entries for `meridian` that never take over, since no backend has their root. */
+export function* unmatchedRoots(
+  entries: readonly BackendConfig[],
+  region: string,
+): Iterable<{ readonly path: (string | number)[]; readonly message: string }> {
+  const roots = entries
+    .filter(({ address }) => address !== "meridian" && isStore(address))
+    .map(({ address, root }) => root ?? usualTarget(parseSource(address), region));
+  for (const [place, { address, root }] of entries.entries()) {
+    const isMatched = root === undefined || roots.length === 0 || roots.includes(root);
+    if (address !== "meridian" || isMatched) continue;
+    const message = `no backend has this root: use ${[...new Set(roots)].join(" or ")}`;
+    yield { path: ["backend", place, "root"], message };
+  }
+}
 
 function isStore(text: string): boolean {
   try {

@@ -4,7 +4,7 @@ import { globalCluster, parseZones } from "@meridian/tree";
 import { logLevels } from "@meridian/wire/log-levels";
 import * as z from "zod";
 
-import { backendPolicySchema, backendsSchema } from "./backend-schema.ts";
+import { backendPolicySchema, backendsSchema, unmatchedRoots } from "./backend-schema.ts";
 import { type StoreConfig, storesSchema } from "./stores-schema.ts";
 import { doorsSchema } from "./doors-schema.ts";
 import { limitsSchema, timeoutsSchema } from "./limits-schema.ts";
@@ -340,10 +340,16 @@ function* rulesOfRole(config: NodeDocument): Iterable<BrokenRule> {
   }
 }
 
-function* rulesOfTier({ backend: other, role, limits }: NodeDocument): Iterable<BrokenRule> {
+function* rulesOfTier({
+  backend: other,
+  role,
+  limits,
+  region,
+}: NodeDocument): Iterable<BrokenRule> {
   if (limits.mirrorBytes !== undefined && role !== "edge") {
     yield { path: ["limits", "mirrorBytes"], message: `applies only to edges, not to a ${role}` };
   }
+  yield* unmatchedRoots(other ?? [], region);
   if (other === undefined || tierOf(role) === "regional") return;
   yield { path: ["backend"], message: `applies only to regional nodes, not to role ${role}` };
 }
