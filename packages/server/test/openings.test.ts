@@ -26,7 +26,7 @@ test.for<[string[], (listen: string) => object]>([
   [["regional-door"], (listen) => ({ regions: { us }, ...door(listen, "/regions/eu/etcd") })],
   [[], (listen) => ({ regions: { us }, ...door(listen, "/global/etcd") })],
   [[], (listen) => door(listen, "/regions/eu/etcd")],
-])("a node reports %j, but nothing on loopback (%#)", ([open, settings]) => {
+])("a node reports %j, but no plain text on loopback (%#)", ([open, settings]) => {
   expect(openAt("0.0.0.0", settings)).toEqual(open);
-  expect(openAt("127.0.0.1", settings)).toEqual([]);
+  expect(openAt("127.0.0.1", settings)).toEqual(open.filter((it) => !it.startsWith("plain-")));
 });

@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { AcknowledgedWrites } from "../support/acknowledged-writes.ts";
 import { until } from "../support/condition.ts";
 import { meridian, meridianOk, program } from "../support/program.ts";
+import { restartScript } from "../deployment/restart-script.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 const names = ["a-1", "a-2", "a-3"];
@@ -29,7 +30,7 @@ test("all nodes are replaced, and an upgrade that stopped goes on", async () => 
   };
   writeFileSync(fleet, JSON.stringify(description));
   const script = join(scratch.path, "replace.sh");
-  writeFileSync(script, replacement);
+  writeFileSync(script, restartScript);
   const replace = ["sh", script, scratch.path, process.execPath, program].join(" ");
   const environment = { MERIDIAN_ENDPOINTS: names.map(placeOf).join(",") };
   const pidOf = (name: string): string => readFileSync(join(scratch.path, `${name}.pid`), "utf8");
@@ -69,14 +70,3 @@ test("all nodes are replaced, and an upgrade that stopped goes on", async () => 
   expect(load.refusals).toEqual([]);
   expect(await load.broken(client)).toEqual({ missing: [], applied: [] });
 });
-
-/** Stops the node if it is running, and restarts it. Arguments: folder, Node.js, program, name. */
-const replacement = `
-if [ -f "$1/$4.pid" ]; then
-  old=$(cat "$1/$4.pid")
-  kill "$old"
-  while kill -0 "$old" 2>/dev/null; do sleep 0.05; done
-fi
-"$2" "$3" server --fleet "$1/fleet.yaml" --node "$4" >>"$1/$4.log" 2>&1 </dev/null &
-echo $! >"$1/$4.pid"
-`;

@@ -11,22 +11,23 @@ import { exposedListeners } from "../config/safety/exposure.ts";
 /** Extends a node's status to report what its configuration leaves open. */
 export function withOpenings(services: Services, config: NodeConfig): Services {
   const { admin } = services;
-  const open = openingsOf(config);
+  // A local platform, which holds a channel to its nodes, offers a door in each region to try out.
+  const open = openingsOf(config).filter((kind) => kind !== "regional-door" || !process.connected);
   if (admin === undefined || open.length === 0) return services;
   const status: typeof admin.status = async (caller) => ({ ...(await admin.status(caller)), open });
   return { ...services, admin: { ...admin, status } };
 }
 
-/** Lists what a configuration leaves open. A node that only its own machine reaches has nothing. */
+/** Lists what a configuration leaves open. Plain text on loopback does not count. */
 export function openingsOf(config: NodeConfig): readonly Opening[] {
-  if (exposedListeners(config).length === 0) return [];
   const { tls, metrics, doors, region } = config;
   const files = typeof tls === "object" ? tls : undefined;
+  const takesPlainText = files === undefined || files.plain === "accept";
   const hasPlainMetrics = metrics?.certificates === "off" && !isLoopback(metrics.listen);
   const roots = doorSystems.flatMap((system) => doors[system]?.root ?? []);
   const hasOwnRoot = roots.some((root) => isWithin(root, `/regions/${region}`));
   const isOpen: Record<Opening, boolean> = {
-    "plain-text": files === undefined || files.plain === "accept",
+    "plain-text": takesPlainText && exposedListeners(config).length > 0,
     "any-certificate": files?.allowAll === true,
     "revoked-certificates": files?.revocations === "ignore",
     "plain-metrics": files !== undefined && hasPlainMetrics,

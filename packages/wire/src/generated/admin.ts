@@ -286,8 +286,8 @@ export interface IStatusResponse {
   /** The stores that the caller may read, if they were asked for. Absent on edges and witnesses. */
   readonly stores: IStoreReports | undefined;
   /**
-   * What the node's configuration leaves open, unless it listens only on loopback: plain-text,
-   * any-certificate, revoked-certificates, plain-metrics or regional-door.
+   * What the node's configuration leaves open: plain-text or plain-metrics beyond loopback,
+   * any-certificate, revoked-certificates or regional-door.
    */
   readonly open: readonly string[];
 }
