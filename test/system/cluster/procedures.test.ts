@@ -99,7 +99,8 @@ async function addresses(): Promise<Record<string, string>> {
     "0.0.0.0:2379": at(6),
     "{node}.example.net:2379": at(6),
     "eu-west-1.example.net:2379": at(6),
-    "0.0.0.0:9400": at(7),
+    // This means 127.0.0.1, but a node takes it for a host name, and so protects its metrics.
+    "0.0.0.0:9400": `127.1:${port + 7}`,
     "eu-west-1.example.net:9400": at(7),
   };
 }
