@@ -234,6 +234,19 @@ const cases: Readonly<Record<string, Case>> = {
     unready: "a2",
     says: ["a2 has disk-stalled"],
   },
+  "a dispute": {
+    said: {
+      a1: { alarms: [{ kind: "data-differs", text: "a1 has data-differs" }] },
+      a2: alarm("data-differs"),
+    },
+    bad: "a1 a2 a /a",
+    unready: "a1 a2",
+    says: [
+      "a serves nothing until you replace the member with the wrong data",
+      "a1 has data-differs",
+      "a2 has data-differs",
+    ],
+  },
   "a disk that runs low": { said: { a2: alarm("disk-low") }, says: ["a2 has disk-low"] },
   "a slow disk": { said: { a2: alarm("disk-slow") }, bad: "a2", says: ["a2 has disk-slow"] },
   "a region that delays writes": {

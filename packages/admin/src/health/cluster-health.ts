@@ -82,6 +82,8 @@ function withLeader(name: string, leader: IStatusResponse): Judged {
   const refusing = (reason: string): Judged => ({ state: "refusing", verdict: "bad", reason });
   if (leader.role === "witness") return unknown(name, `the witness ${leader.node} is handing over`);
   if (leader.writeRefusal !== "") return refusing(leader.writeRefusal);
+  if (leader.alarms.some(({ kind }) => kind === "data-differs"))
+    return refusing(`${name} serves nothing until you replace the member with the wrong data`);
   // Before bootstrap, a cluster has applied only the no-op entries of its leaders.
   if (leader.znodes <= 1 && leader.appliedIndex > 0) {
     const remedy = `see the log of ${leader.node}`;
