@@ -318,10 +318,10 @@ export class RegionalMember {
   #adjustPullers(): void {
     for (const origin of originsOf(this.member)) {
       const pulling = this.#attendance?.pullingOf(origin) ?? "follow";
-      // After a full copy, the puller continues as an ordinary stream.
-      const isRunning = pulling === "follow" && this.#pullers.get(origin)?.isCopied === true;
-      if (pulling === this.#pulling.get(origin) || isRunning) continue;
+      if (pulling === this.#pulling.get(origin)) continue;
       this.#pulling.set(origin, pulling);
+      // After a full copy, the puller continues as an ordinary stream.
+      if (pulling === "follow" && this.#pullers.get(origin)?.isCopied === true) continue;
       this.#pullers.get(origin)?.stop();
       this.#pullers.delete(origin);
       if (pulling === "no") continue;

@@ -147,3 +147,19 @@ test.each(["lww", "siblings"])(
     }
   },
 );
+
+test("a region that is given up twice under one leader resyncs twice", async () => {
+  const stage = new Stage(20, impatient);
+  await stage.start([{ prefix: "/many", consistency: "eventual" }]);
+  const away = stage.client("apac").client;
+  const other = stage.client("eu-west").client;
+  for (const path of ["/many/first", "/many/second"]) {
+    await stage.done(other.create(path, "old"));
+    const join = await partitioned(stage);
+    await stage.done(away.set(path, "too late"));
+    await stage.scene.run(100);
+    await stage.done(other.delete(path));
+    await join();
+    expect((await stage.done(other.children("/many", options))).names).toEqual([]);
+  }
+});
