@@ -19,23 +19,7 @@ test("what was open keeps serving, needs its choices first, and is listed", asyn
   await using scratch = new Scratch("open-upgrade");
   const port = await claimPorts("servers");
   const cwd = scratch.path;
-  const environment = { MERIDIAN_CONTEXTS: join(cwd, "contexts.json") };
-  const run = async (file: string, ...args: readonly string[]) => {
-    const env = { ...cleanEnvironment(), ...environment };
-    return (await promisify(execFile)(file, args, { cwd, env })).stdout;
-  };
-  const earlier = join(earlierRelease(), "packages/cli/bin/meridian.js");
-  const released = (line: string) => run(process.execPath, earlier, ...line.split(" "));
-  const today = (line: string) => meridian(line.split(" "), { cwd, environment });
-  const web = ["--cacert=certificates/ca.pem", "--cert=certificates/web.pem"];
-  const etcdctl = (at: number, line: string) =>
-    run(
-      "etcdctl",
-      `--endpoints=127.0.0.1:${at}`,
-      ...web,
-      "--key=certificates/web.key",
-      ...line.split(" "),
-    );
+  const { environment, run, released, today, etcdctl } = commandsIn(cwd);
   const pids = () => names.map((name) => readFileSync(join(cwd, `${name}.pid`), "utf8"));
   const restart = (path: string) => `sh restart.sh ${cwd} ${process.execPath} ${path}`;
   const upgrade = () =>
@@ -56,7 +40,7 @@ test("what was open keeps serving, needs its choices first, and is listed", asyn
     `context add shop --endpoints 127.0.0.1:${port} --region a --authority certificates/ca.pem ` +
       "--certificate certificates/ann.pem --key certificates/ann.key",
   );
-  for (const name of names) await run("sh", "-c", `${restart(earlier)} ${name}`);
+  for (const name of names) await run("sh", "-c", `${restart(earlierProgram())} ${name}`);
   const doors = { a: port + 5, b: port + 6, listed: port + 10, created: port + 11 };
   await until("the listed store serves", 90_000, () => released("store show listed"));
   await released(`store create created --protocol etcd --port ${doors.created}`);
@@ -96,6 +80,29 @@ test("what was open keeps serving, needs its choices first, and is listed", asyn
   expect(await today("fleet diff fleet.yaml")).toMatchObject({ code: 0 });
   expect(await today(`backup verify --to ${cwd}/backups/{region}`)).toMatchObject({ code: 0 });
 }, 600_000);
+
+const earlierProgram = () => join(earlierRelease(), "packages/cli/bin/meridian.js");
+
+/** Runs the command of either release, or etcdctl as the client `web`, in a folder. */
+function commandsIn(cwd: string) {
+  const environment = { MERIDIAN_CONTEXTS: join(cwd, "contexts.json") };
+  const run = async (file: string, ...args: readonly string[]) => {
+    const env = { ...cleanEnvironment(), ...environment };
+    return (await promisify(execFile)(file, args, { cwd, env })).stdout;
+  };
+  const released = (line: string) => run(process.execPath, earlierProgram(), ...line.split(" "));
+  const today = (line: string) => meridian(line.split(" "), { cwd, environment });
+  const web = ["--cacert=certificates/ca.pem", "--cert=certificates/web.pem"];
+  const etcdctl = (at: number, line: string) =>
+    run(
+      "etcdctl",
+      `--endpoints=127.0.0.1:${at}`,
+      ...web,
+      "--key=certificates/web.key",
+      ...line.split(" "),
+    );
+  return { environment, run, released, today, etcdctl };
+}
 
 /** The fleet file as it was written for the last release, or with the choices that it now needs. */
 function fleetAt(folder: string, port: number, hasChoices: boolean): object {
