@@ -4,8 +4,6 @@ import { literalPlaceholders } from "@meridian/server/config";
 /** The placeholders that a fleet file substitutes in its settings. */
 export const substituted: readonly string[] = ["{node}", "{set}", "{region}"];
 
-export type { Remark };
-
 /** Finds the fleet's own placeholders in another spelling, such as `${region}`: errors. */
 export function misspeltPlaceholders(document: unknown): readonly Remark[] {
   return strays(document)

@@ -1,9 +1,9 @@
+import type { Remark } from "@meridian/input";
 import type { NodeConfig } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
 import { isWithin } from "../footprint.ts";
 import type { Fleet, FleetNode } from "../layout.ts";
-import type { Remark } from "../placeholders.ts";
 
 /** Returns the name of a region's backup agent. */
 export function agentName(region: string): string {
