@@ -50,5 +50,5 @@ test("a watch and a name server outlive the revocation of their old certificate"
     return /(?:reachable again|try: .*)\n$/.test(dns.stderr) || undefined;
   });
   const foreign = await run("certs revoke meridian://other/any/admin/ann");
-  expect(foreign).toMatchObject({ code: 5, stderr: expect.stringContaining("platform is shop") });
+  expect(foreign).toMatchObject({ code: 2, stderr: expect.stringContaining("platform is shop") });
 });
