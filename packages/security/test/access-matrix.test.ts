@@ -35,6 +35,8 @@ type Caller = keyof typeof callers;
 
 const rules = {
   version: 1,
+  // The region of the callers has no node here.
+  forced: true,
   roles: {
     reader: [{ prefix: path, verbs: ["read", "list", "watch"] }],
     writer: [{ prefix: path, verbs: ["write", "create", "delete"] }],

@@ -13,7 +13,7 @@ import { startEveryRole } from "./every-role.ts";
 
 const web = "meridian://shop/any/client/web";
 
-test("a withdrawal exits with 0 once all nodes have it, and with 8 beside a silent region", async () => {
+test("a withdrawal waits for all nodes, and names a silent region with exit code 8", async () => {
   await using scratch = new Scratch("withdrawals");
   await using platform = await startEveryRole(scratch, true);
   const environment = { MERIDIAN_CONTEXTS: join(scratch.path, "contexts.json") };

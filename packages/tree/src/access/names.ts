@@ -21,7 +21,7 @@ const forms = {
 } as const;
 
 /** A kind of identity: its scheme, `anyone`, or a bare `name`. */
-export type IdentityKind = keyof typeof forms;
+type IdentityKind = keyof typeof forms;
 
 /** Where an identity is given. */
 export interface IdentityScope {
