@@ -47,11 +47,19 @@ export const commandLines = {
   "the fleet": ["fleet check fleet.yaml", "fleet diff fleet.yaml", "doors"],
 } as const;
 
-/** Runs lines in order, and returns the exit code and the JSON of each. */
-export async function runLines(platform: Platform, lines: readonly string[]): Promise<object> {
+/**
+ * Runs lines in order, and returns the exit code and the JSON of each. `backupFlags` are added to
+ * `backup create`.
+ */
+export async function runLines(
+  platform: Platform,
+  lines: readonly string[],
+  backupFlags: readonly string[] = [],
+): Promise<object> {
   const ends: Record<string, object> = {};
   for (const line of lines) {
-    const { code, stdout } = await untilEnd(platform.spawn(`${line} -o json`));
+    const flags = line.startsWith("backup create") ? backupFlags : [];
+    const { code, stdout } = await untilEnd(platform.spawn([line, ...flags, "-o json"].join(" ")));
     const values = stdout.split("\n").filter((text) => text !== "");
     ends[line] = { code, output: values.map(formOf) };
   }

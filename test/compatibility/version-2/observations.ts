@@ -20,6 +20,8 @@ import type { Platform } from "./platform.ts";
 export interface Scene {
   /** Where the backup is from which the nodes start. Defaults to `backups/all`. */
   readonly backup?: string;
+  /** Flags that the program needs for `backup create`. */
+  readonly backupFlags?: readonly string[];
   /** Flags that the program needs beside `--restore`. */
   readonly restoreFlags?: readonly string[];
   /** Nodes that the platform creates or copies in the background after a restore. */
@@ -59,7 +61,7 @@ export const observations: Readonly<Record<string, (scene: Scene) => Promise<obj
   ...Object.fromEntries(
     Object.entries(commandLines).map(([topic, lines]) => [
       `command lines for ${topic} have their exit codes and JSON`,
-      ({ platform }: Scene) => runLines(platform, lines),
+      ({ platform, backupFlags }: Scene) => runLines(platform, lines, backupFlags),
     ]),
   ),
   "metrics keep their names and types": readMetrics,

@@ -53,7 +53,9 @@ beforeAll(async () => {
     if (tables !== undefined) tables.stat = withIdentity(tables.stat);
   }
   const createdAfterRestore = [identityPath];
-  scene = { ...(await openScene(platform, record.tokens)), restoreFlags, createdAfterRestore };
+  // A node of the platform encrypts its data, so a plain backup needs that choice.
+  const flags = { restoreFlags, backupFlags: ["--unencrypted"] };
+  scene = { ...(await openScene(platform, record.tokens)), ...flags, createdAfterRestore };
   await untilIdentified([scene.west, scene.east]);
 });
 
