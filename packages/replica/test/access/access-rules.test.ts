@@ -15,7 +15,7 @@ import { Scene } from "../harness/index.ts";
 
 const plan = { cluster: "global", voters: 3 };
 const root = "meridian://shop/any/admin/root";
-const web = "meridian://shop/eu/client/web";
+const web = "meridian://shop/any/client/web";
 const verbs = ["read", "list", "write", "create", "delete", "watch", "lock", "admin"];
 
 interface Rule {
