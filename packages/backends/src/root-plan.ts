@@ -25,7 +25,7 @@ export const defaultFailover: FailoverPolicy = {
 };
 
 /** What must hold before a backend joins a root. */
-export interface JoinGuards {
+interface JoinGuards {
   /** Whether the root must admit only some clients, as the backend does. */
   readonly needsClosedRoot: boolean;
   /** Whether the backend is refused as a standby if that would overwrite its data. */
