@@ -168,7 +168,9 @@ async function rebuildRegion(fleet: StarterFleet): Promise<void> {
   await fleet.found(lost);
   await fleet.destroy(lost);
   await fleet.write("global", "meanwhile");
-  await expect(fleet.run("backup create --region us --to copy")).rejects.toThrow("writes of eu");
+  // The backup is made, but says what it may lack if eu had a cluster of its own.
+  const outcome = await fleet.run("backup create --region us --to copy").catch(String);
+  expect(outcome.includes("exit code 8")).toBe(fleet.clusters.includes("eu"));
   fleet.start(lost, "--restore", "copy");
 }
 

@@ -1,6 +1,6 @@
 import type { Manifest, Moment } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
-import { globalCluster, platformOf, type Tree } from "@meridian/tree";
+import { platformOf, type Tree } from "@meridian/tree";
 import { isSentTo } from "@meridian/zones";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -47,7 +47,7 @@ export function checkMirrors(
   // A region follows every group, even if it stores none of its zones, and so may the global tier.
   const own = tree.holding.zones.zones.filter(({ home }) => home === cluster);
   const hasData = (region: string): boolean =>
-    region !== globalCluster &&
+    Object.hasOwn(config.regions, region) &&
     (!isFurtherGroup(config) || own.some((zone) => isSentTo(zone, region)));
   const later = mirrors.filter(
     ({ region, platform, incarnation, index }) =>
