@@ -29,7 +29,7 @@ export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { completed } from "./earlier/completion.ts";
 export { contentOfSnapshot } from "./etcd/snapshot-content.ts";
-export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
+export { exactOf, nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, subtreeOf, uncovered } from "./lacks.ts";
 export {
   alternativeTo,

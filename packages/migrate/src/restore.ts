@@ -3,6 +3,7 @@ import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@m
 import { hasCode } from "@meridian/input";
 
 import { forEachInFlight } from "./in-flight.ts";
+import { withoutForeignShares } from "./restore/foreign-shares.ts";
 import { atPresentHomes } from "./restore/homes.ts";
 import { withAcceptedEntries } from "./restore/refused-entries.ts";
 import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
@@ -77,10 +78,11 @@ export async function restoreBackup(
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
   const data = zones.nodes.filter((node) => !isBookkeeping(node));
-  const values = await keepingRootsUnset(
+  const shares = await withoutForeignShares(
     meridian,
     data.filter((node) => !left.has(node.path)),
   );
+  const values = await keepingRootsUnset(meridian, shares.nodes);
   const others = await withStoreQuotas(meridian, values.nodes);
   const accepted = await withAcceptedEntries(meridian, others);
   const rest = await restoreGuarded(meridian, accepted.nodes, onProgress, {
@@ -91,7 +93,7 @@ export async function restoreBackup(
     ...rest,
     changed: zones.changed + rest.changed,
     unchanged: zones.unchanged + rest.unchanged + zones.nodes.length - data.length,
-    refused: [...homes.refused, ...zones.refused, ...refused, ...values.refused, ...rest.refused],
+    refused: [homes, zones, { refused }, shares, values, rest].flatMap((it) => it.refused),
     kept,
     unrestored: [
       ...zones.unrestored,

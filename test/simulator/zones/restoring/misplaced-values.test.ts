@@ -2,8 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { withRecipes } from "@meridian/calls";
 import type { Meridian } from "@meridian/client";
+import { restoreBackup } from "@meridian/migrate/restore";
 import { plainCall } from "@meridian/replica/harness";
-import { GetCounterRequest } from "@meridian/wire";
+import { Change, GetCounterRequest } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { a, staged } from "../staged.ts";
 import { changedSinceBackup, lww, strict } from "./changed-since-backup.ts";
@@ -115,4 +116,24 @@ test("a spread value can have a root that describes it", async () => {
   await done(client.create("/z/likes", "the likes of the front page"));
   await done(client.counter("/z/likes").add(2));
   expect(await done(client.counter("/z/likes").get())).toBe(2);
+});
+
+test("a counter that the regions of another platform have spread is not restored as 0", async () => {
+  const { client, done, run } = await staged(strict);
+  const exact = Buffer.from(Change.encode({ stamp: { region: "mars" } })).toString("base64");
+  const nodes = [
+    { path: "/z/c", data: "" },
+    { path: "/z/c/mars", data: btoa("5"), exact },
+    { path: "/z/plain", data: btoa("7"), exact },
+  ];
+  const restore = () => done(restoreBackup(client, { nodes, table: undefined }, () => {}, 1));
+  const reason = expect.stringContaining("zone put /z/c --consistency eventual --conflict lww");
+  expect((await restore()).refused).toEqual([{ path: "/z/c", reason }]);
+  expect((await done(client.get("/z/plain"))).text).toBe("7");
+
+  await done(client.delete("/z/c"));
+  await done(client.zones.put("/z/c", lww));
+  await run(2_000);
+  expect((await restore()).refused).toEqual([]);
+  expect(await done(client.counter("/z/c").get())).toBe(5);
 });
