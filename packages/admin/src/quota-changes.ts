@@ -1,5 +1,5 @@
 import { type Directory, originsOf } from "@meridian/client/rules";
-import { expandPrefix, quotasInForce } from "@meridian/tree";
+import { expandPrefix, isWithin, quotasInForce } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
 import {
@@ -103,12 +103,20 @@ export async function awaitEnforcement(
   return await awaitAll(originsOf(directory.zones.policyOf(quota.path), directory));
 }
 
-/** The zones below a quota's path that other clusters write, where its count is not exact. */
-export function uncoveredZones(path: string, directory: Directory): readonly string[] {
+/** The zones below a quota's path that other clusters write, and that no other quota bounds. */
+export function uncoveredZones(
+  path: string,
+  directory: Directory,
+  table: readonly Quota[],
+): readonly string[] {
+  const originsAt = (at: string) => originsOf(directory.zones.policyOf(at), directory).join();
+  const inForce = quotasInForce(table, directory.regions);
   const apart = expandPrefix(path, directory.regions).flatMap((root) => {
-    const own = originsOf(directory.zones.policyOf(root), directory).join();
-    const below = directory.zones.zonesBelow(root, directory.regions);
-    return below.filter((zone) => originsOf(zone, directory).join() !== own);
+    return directory.zones.zonesBelow(root, directory.regions).filter((zone) => {
+      const origins = originsOf(zone, directory).join();
+      const bounds = (at: string) => isWithin(zone.prefix, at) && originsAt(at) === origins;
+      return originsAt(root) !== origins && !inForce.some((quota) => bounds(quota.path));
+    });
   });
   return [...new Set(apart.map(({ prefix }) => prefix))];
 }

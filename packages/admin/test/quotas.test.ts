@@ -1,7 +1,8 @@
 import { MeridianError } from "@meridian/client";
+import { Directory } from "@meridian/client/rules";
 import { type Encodable, type IQuotaUsage, QuotasResponse } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { putQuota, quotas, quotaUsages, removeQuota } from "../src/index.ts";
+import { putQuota, quotas, quotaUsages, removeQuota, uncoveredZones } from "../src/index.ts";
 import { TableClient } from "./table-client.ts";
 
 test("quotas are put, replaced in their place, and removed", async () => {
@@ -134,4 +135,18 @@ test("the usage is unknown if only a region without the data responds", async ()
     quotas: [{ nodes: 0, lacksData: true }],
     unreachable: ["us"],
   });
+});
+
+test("a zone with another home is uncovered until it has a quota of its own", () => {
+  const zones = [
+    { prefix: "/", consistency: "strict" },
+    { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
+  ];
+  const directory = new Directory({ zones, regions: ["eu", "us"] }, "", () => 0);
+  const above = { path: "/regions", nodesMax: 9 };
+  const beside = (...others: object[]) => uncoveredZones("/regions", directory, [above, ...others]);
+  expect(beside()).toEqual(["/regions/eu", "/regions/us"]);
+  expect(beside({ path: "/regions/eu/jobs", nodesMax: 1 })).toHaveLength(2);
+  expect(beside({ path: "/regions/eu", nodesMax: 1 })).toEqual(["/regions/us"]);
+  expect(beside({ path: "/regions/{region}", nodesMax: 1, template: true })).toEqual([]);
 });

@@ -50,7 +50,8 @@ export function quotaMethods(
         nowMs: () => clock.nowMs(),
         sleep: (ms) => sleep(clock, ms).then(() => caller.signal.throwIfAborted()),
       });
-      return { ...change, notEnforcedBy, uncovered: uncoveredZones(path, directory) };
+      const uncovered = uncoveredZones(path, directory, change.quotas);
+      return { ...change, notEnforcedBy, uncovered };
     },
     async removeQuota({ path, options }, caller) {
       return { quotas: await removeKnownQuota(new CallerTree(context, caller, options), path) };

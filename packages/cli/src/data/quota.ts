@@ -42,11 +42,12 @@ export async function list(path: string | undefined, options: DataOptions): Prom
     }
   }
   if (directory !== undefined)
-    for (const it of quotas) noteUncovered(it.path, uncoveredZones(it.path, directory));
+    for (const it of quotas)
+      noteUncovered(it.path, uncoveredZones(it.path, directory, found.quotas));
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian quota set`: exits with code 8 if a cluster may not enforce the new bounds yet. */
+/** `meridian quota set`: exits with code 8 unless the whole subtree is known to be bounded. */
 export async function put(
   path: string,
   bounds: { readonly nodes?: number | undefined; readonly bytes?: number | undefined },
@@ -60,12 +61,12 @@ export async function put(
     { path, nodesMax, bytesMax },
     options,
   );
-  if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
+  if (options.output === "json") await printJson({ path, quotas, notEnforcedBy, uncovered });
   for (const cluster of notEnforcedBy) {
     note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
   }
   noteUncovered(path, uncovered);
-  return notEnforcedBy.length === 0 ? exitCodes.ok : exitCodes.partial;
+  return notEnforcedBy.length + uncovered.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 /** Implements `meridian quota rm`. */
@@ -103,7 +104,8 @@ function setQuota(
       const wait = await enforcementWait(options);
       const change = await changeQuota(meridian, bounds, wait.directory.regions);
       const notEnforcedBy = await awaitEntry(change.quotas, path, wait);
-      return { ...change, notEnforcedBy, uncovered: uncoveredZones(path, wait.directory) };
+      const uncovered = uncoveredZones(path, wait.directory, change.quotas);
+      return { ...change, notEnforcedBy, uncovered };
     },
   );
 }
