@@ -41,6 +41,8 @@ test("every line of the README and of the tour does what it says", async () => {
     const [, door = ""] = /^etcdctl --endpoints ([^\s,]+)/m.exec(shell.output) ?? [];
     const here = line
       .replace("127.0.0.1:23790", door)
+      // With TLS, a new store must say who may connect.
+      .replace(/store create \S+/, "$& --allow-all")
       .replace(/^(?=MERIDIAN_REGION=\S+ node )/, `MERIDIAN_ENDPOINTS=${endpoint} `);
     const { output, code } = await typed(shell, here, prints);
     expect(output, `${section}: ${line}`).toContain(prints);

@@ -2,6 +2,7 @@ import { restoreBackup } from "@meridian/migrate/restore";
 import { compactionMark, shownAt, storeMark, verbs, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
+import { createOldTable } from "../zones/old-table.ts";
 import { groupIn } from "./plans.ts";
 
 async function staged() {
@@ -92,31 +93,42 @@ test("a restore lifts no restriction that is newer than its backup", async () =>
   expect(await done(client.zones.list())).toEqual(zones);
 });
 
-test.each(["/meridian/access", "/z/%!accounts"])(
-  "a restore replaces %s only if asked",
-  async (path) => {
-    const { client, done } = await staged();
-    const roles = { all: [{ prefix: "/", verbs }] };
-    const rulesFor = (...names: string[]) => {
-      return JSON.stringify({
-        version: 1,
-        roles,
-        bindings: [{ role: "all", to: names }],
-      });
-    };
-    const [old, present] = [rulesFor("anyone", "user:former"), rulesFor("anyone")];
-    const restore = async (asked: string) => {
-      const backup = { nodes: [{ path, data: btoa(old) }], table: undefined, path: asked };
-      const { kept, refused } = await done(restoreBackup(client, backup, () => {}, 1));
-      expect(refused).toEqual([]);
-      return [kept, (await done(client.get(path))).text];
-    };
-    expect(await restore("/")).toEqual([[], old]);
-    await done(client.set(path, present));
-    expect(await restore("/")).toEqual([[path], present]);
-    expect(await restore(path)).toEqual([[], old]);
-  },
-);
+test("a restore replaces the access rules only if asked", async () => {
+  const path = "/meridian/access";
+  const { client, done } = await staged();
+  const roles = { all: [{ prefix: "/", verbs }] };
+  const rulesFor = (...names: string[]) => {
+    return JSON.stringify({
+      version: 1,
+      roles,
+      bindings: [{ role: "all", to: names }],
+    });
+  };
+  const [old, present] = [rulesFor("anyone", "user:former"), rulesFor("anyone")];
+  const restore = async (asked: string) => {
+    const backup = { nodes: [{ path, data: btoa(old) }], table: undefined, path: asked };
+    const { kept, refused } = await done(restoreBackup(client, backup, () => {}, 1));
+    expect(refused).toEqual([]);
+    return [kept, (await done(client.get(path))).text];
+  };
+  expect(await restore("/")).toEqual([[], old]);
+  await done(client.set(path, present));
+  expect(await restore("/")).toEqual([[path], present]);
+  expect(await restore(path)).toEqual([[], old]);
+});
+
+test("a restore keeps etcd's present users, and only an admin's may replace them", async () => {
+  const { stage, client, done } = await staged();
+  const path = "/global/%!accounts";
+  await createOldTable(stage, path, { users: { present: {} } });
+  const nodes = [{ path, data: btoa(JSON.stringify({ users: { former: {} } })) }];
+  const restore = (asked: string) =>
+    done(restoreBackup(client, { nodes, table: undefined, path: asked }, () => {}, 1));
+  expect(await restore("/")).toMatchObject({ kept: [path], refused: [] });
+  const reason = expect.stringContaining("PERMISSION_DENIED");
+  expect(await restore(path)).toMatchObject({ kept: [], refused: [{ path, reason }] });
+  expect((await done(client.get(path))).text).toContain("present");
+});
 
 test.each(["running", "lost"])("revisions leap when a store's %s group goes", async (state) => {
   const { stage, client, done } = await staged();

@@ -115,6 +115,16 @@ test("a strict watch reports the children in a template", async () => {
   expect(events).toEqual(["children /z"]);
 });
 
+test("a strict watch that a table without a handover has overtaken says so", async () => {
+  const { client, done, run, stage } = await staged(strict);
+  const watch = client.watch("/z", strict);
+  const events = eventsOf(watch);
+  await done(watch.ready);
+  await addOldZone(stage, { prefix: "/z/{region}", ...homeIn(b) });
+  await run(15_000);
+  expect(events.at(-1)).toBe("COMPACTED");
+});
+
 const regional = { consistency: "regional" } as const;
 const mirrored = { ...inGroup, replicate: "all" };
 
