@@ -6,6 +6,7 @@ import {
   type IUnconfirmedRegion,
   MeridianError,
 } from "@meridian/wire";
+import { baseName } from "@meridian/wire/member-name";
 
 import { addressFor, type TopologyNode } from "./address.ts";
 import { readTable, type TableClient } from "./table-node.ts";
@@ -53,7 +54,8 @@ export async function unconfirmedRegions(
         const deadlineMs = Math.max(1, Math.ceil(untilMs - wait.nowMs()));
         const answer = await channel.execute(request, { deadlineMs }).catch(unanswered);
         // A node without the table may ask another one.
-        const own = answer?.servedBy?.node === node.node ? answer?.response?.node : undefined;
+        const isOwn = baseName(answer?.servedBy?.node ?? "") === baseName(node.node ?? "");
+        const own = isOwn ? answer?.response?.node : undefined;
         if (own?.stat === undefined) continue;
         const isSame = Buffer.from(own.data).equals(present.data);
         if (isSame || own.stat.mzxid > present.stat.mzxid) return true;
