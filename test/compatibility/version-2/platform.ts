@@ -72,7 +72,7 @@ export class Platform {
     const files = configurations.flatMap((file) => ["--config", file]);
     this.#server = spawn(
       process.execPath,
-      [this.#release.program, "server", ...files, ...options],
+      this.#argumentsOf(["server", ...files, ...options].join(" ")),
       {
         cwd: this.folder,
         env: cleanEnvironment(),
@@ -80,6 +80,11 @@ export class Platform {
       },
     );
     this.#server.stderr?.setEncoding("utf8").on("data", (text: string) => (this.#log += text));
+  }
+
+  #argumentsOf(line: string): string[] {
+    const given = this.#release.program === program ? withUpgradeSteps(line) : line;
+    return [this.#release.program, ...given.split(" ")];
   }
 
   /** An error with the server's log, once the server has exited. */
@@ -135,8 +140,7 @@ export class Platform {
       MERIDIAN_TOKEN_FILE: "keys/root.token",
       ...this.#layout.environment,
     };
-    const given = this.#release.program === program ? withUpgradeSteps(line) : line;
-    return spawn(process.execPath, [this.#release.program, ...given.split(" ")], {
+    return spawn(process.execPath, this.#argumentsOf(line), {
       cwd: this.folder,
       env,
       stdio: ["ignore", "pipe", "pipe"],

@@ -21,6 +21,7 @@ function scene({ isResumed = false } = {}) {
   const node = {
     member: {
       tree: {
+        refuseMisplaced: () => undefined,
         standInFor: () => undefined,
         ownership: (path: string) => ({ cluster: "a", zone: { prefix: path.slice(0, 2) } }),
       },

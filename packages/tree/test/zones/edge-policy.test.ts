@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { type EdgeConsumer, mayCopy, parseZones, Tree, type ZoneTable } from "../../src/index.ts";
+import {
+  type EdgeConsumer,
+  mayCopyToEdge,
+  parseZones,
+  Tree,
+  type ZoneTable,
+} from "../../src/index.ts";
 import { text } from "../support/bytes.ts";
 import { Cluster, Edge, type ZoneDraft, zones } from "../support/cluster.ts";
 
@@ -42,7 +48,7 @@ test("edges have a path whole only if they have every zone below it whole", () =
 test("an edge gets none of a zone with none, and of one on demand the parts that it copies", () => {
   const table = tableOf(hidden, { ...vault, prefix: "/some", edge: "on-demand" });
   const passes = (path: string, edge: EdgeConsumer): boolean => {
-    return mayCopy(table.ownership(path), path, edge);
+    return mayCopyToEdge(table.ownership(path), path, edge);
   };
   expect([passes("/shared/vault/a", {}), passes("/else", {})]).toEqual([false, true]);
   expect([passes("/some/a", {}), passes("/some/a", { parts: [] })]).toEqual([true, false]);
