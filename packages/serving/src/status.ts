@@ -114,10 +114,16 @@ export function quotasResponse(
   tree: Tree,
   { identities = [] }: Pick<Caller, "identities">,
 ): Encodable<IQuotasResponse> {
+  const { guard } = tree.stores;
   const known = tree.quotas().filter(({ path }) => !refuseVerb(tree, identities, "read", path));
   const quotas = known.map(({ isCounting, ...quota }) => {
     const { cluster: owner } = tree.ownership(quota.path);
-    return { ...quota, counting: isCounting, owner, lacksData: !tree.holding.has(quota.path) };
+    const usage = { ...quota, counting: isCounting, owner };
+    // The table shows the bounds to every caller, but the usage would show a closed root's keys.
+    const isKey = guard !== undefined && !guard.closedRoots.includes(quota.path);
+    if (isKey && guard.refuse(identities, "read", quota.path) !== undefined)
+      return { ...usage, nodes: 0, bytes: 0, lacksData: true };
+    return { ...usage, lacksData: !tree.holding.has(quota.path) };
   });
   return { quotas, cluster: tree.cluster };
 }

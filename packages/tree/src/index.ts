@@ -29,7 +29,7 @@ export {
 export { tokensPath } from "./access/issued-tokens.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
-export { StoreGuard } from "./access/store-guard.ts";
+export { limitsStores, refuseManager, StoreGuard } from "./access/store-guard.ts";
 export { authenticationIn, closingRoot, withoutTokenKey } from "./access/etcd-roots.ts";
 export {
   type ContentSource,
@@ -79,7 +79,7 @@ export type {
   ProvisionalOperation,
   RequestId,
 } from "./command.ts";
-export { failed, type Refused } from "./failure.ts";
+export { failed, type Failure, type Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
 export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";

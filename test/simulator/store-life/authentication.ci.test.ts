@@ -1,5 +1,7 @@
 /** etcd's authentication closes a root in every cluster that holds any of it. */
 import { EtcdService, nodeOf } from "@meridian/doors/simulation";
+import { plainCall } from "@meridian/replica/harness";
+import { accessPath, quotasPath, verbs, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { EtcdClient } from "../doors/etcd-client.ts";
 import { a, b } from "../zones/staged.ts";
@@ -61,4 +63,62 @@ test("no zone below a closed root goes where the root is unknown", async () => {
   await expect(done(client.zones.move(inner, "global"))).rejects.toThrow(closes);
   await expect(done(client.zones.put(root, { replicate: "none" }))).rejects.toThrow(closes);
   await expect(done(client.zones.put(root, { edge: "none" }))).rejects.toThrow(closes);
+});
+
+test("a refused change of zones shows no key of a closed root, and no value", async () => {
+  const made = await storeStage();
+  const { client, done } = made;
+  await done(client.zones.put("/etcd", { consistency: "regional", home: a }));
+  await (
+    await doorAt(made, "/etcd")
+  )("Auth/AuthEnable");
+  for (const change of [{ home: b }, { degraded: "provisional", conflict: "counter" }] as const) {
+    const { misfits } = await done(client.zones.plan("/etcd", change));
+    expect(misfits.map(({ path }) => path)).toEqual(["/etcd"]);
+    const refusal = await done(client.zones.put("/etcd", change).then(String, String));
+    expect(JSON.stringify([misfits, refusal])).not.toMatch(/\/key|hunter2/);
+  }
+});
+
+test("a root that one region closes keeps tenants from the global tier's tables", async () => {
+  const made = await storeStage();
+  const { client, done, stage, link } = made;
+  const root = "/etcd";
+  await done(client.zones.put(root, { consistency: "regional", home: a }));
+  const door = await doorAt(made, root);
+  const call = async (name: string, request: Parameters<typeof plainCall>[1]) => {
+    const at = stage.group("global").leader;
+    const identities = [`meridian://shop/any/${name}`];
+    const { error, platform } = await plainCall(stage.scene, request, { at, identities });
+    return (error ?? platform?.failure)?.message ?? "";
+  };
+  const json = (value: unknown) => Buffer.from(JSON.stringify(value));
+  const table = json([
+    ...(await done(client.zones.list())),
+    { prefix: "/y", consistency: "strict" },
+  ]);
+  const quotas = { path: quotasPath, data: json([{ path: root, nodesMax: 100 }]) };
+  const rulesFor = (...to: readonly string[]) => {
+    const roles = { all: [{ prefix: "/", verbs }] };
+    return { path: accessPath, data: json({ version: 1, roles, bindings: [{ role: "all", to }] }) };
+  };
+  expect(await call("client/batch", { create: quotas })).toBe("");
+
+  await door("Auth/AuthEnable");
+  const refused = "only admins may manage";
+  for (const request of [
+    { set: quotas },
+    { multi: { operations: [{ delete: { path: quotasPath } }] } },
+    { create: rulesFor("anyone") },
+    { set: { path: zonesPath, data: table } },
+    { fitZones: { table, everywhere: true } },
+    { moveZone: { prefix: root, to: b, id: "1" } },
+  ]) {
+    expect(await call("client/batch", request)).toContain(refused);
+  }
+  const named = rulesFor("anyone", "meridian://shop/any/client/ops");
+  expect(await call("admin/ann", { create: named })).toBe("");
+  expect(await call("client/ops", { set: quotas })).toBe("");
+  link("global", a, { cut: true });
+  expect(await call("client/batch", { set: quotas })).toContain(refused);
 });

@@ -16,6 +16,7 @@ import { MeridianError } from "@meridian/wire";
 import { type Placements, tableText, zonesPath } from "@meridian/zones";
 import { silentMs } from "../platform/regions-asked.ts";
 import { theNode } from "../platform/tables.ts";
+import { ClosedRoots } from "./closed-roots.ts";
 import { type Driver, Handover } from "./handover.ts";
 import { ZoneCheck, type ZoneCheckOptions } from "./zone-check.ts";
 
@@ -38,6 +39,7 @@ export class TableWriter implements Driver {
   readonly member: ServingNode;
   readonly clock: Clock;
   readonly check: ZoneCheck;
+  readonly closedRoots: ClosedRoots;
   readonly #options: TableWriterOptions;
   #turn: Promise<unknown> = Promise.resolve();
   /** When the leader first saw the closures of each epoch. */
@@ -48,6 +50,7 @@ export class TableWriter implements Driver {
     this.member = options.member;
     this.clock = options.clock;
     this.check = new ZoneCheck(options);
+    this.closedRoots = new ClosedRoots(options);
   }
 
   /**

@@ -80,7 +80,7 @@ export class PlatformWork {
     const { moveZone, changeRegion } = request;
     try {
       await tables.sync();
-      const refusal = this.#refuseElsewhere() ?? this.#refuseCaller(request, caller);
+      const refusal = this.#refuseElsewhere() ?? (await this.#refuseCaller(request, caller));
       if (refusal !== undefined) return { error: encodeRefusal(refusal) };
       const changes = changeRegion?.isGroup === true ? this.#groups : this.#regions;
       const platform = moveZone
@@ -109,9 +109,11 @@ export class PlatformWork {
    * Authorizes a caller. Operations need write access to the zone table; a dry run of a move needs
    * only read access.
    */
-  #refuseCaller({ moveZone }: IRequest, caller: AuditedCaller): Refusal | undefined {
-    const { tree } = this.#context.member;
-    const refusal = refuseVerb(tree, caller.identities, "admin", zonesPath);
+  async #refuseCaller({ moveZone }: IRequest, caller: AuditedCaller): Promise<Refusal | undefined> {
+    const { tree, tableWriter } = this.#context.member;
+    const refusal =
+      refuseVerb(tree, caller.identities, "admin", zonesPath) ??
+      (await tableWriter?.closedRoots.refuse(caller.identities, zonesPath));
     if (refusal === undefined) return undefined;
     const paths = moveZone?.dryRun === true ? [zonesPath, moveZone.prefix] : [];
     const isRead =

@@ -40,6 +40,7 @@ const noZone = {
   storeDigest: "",
   storeRevision: 0,
   sessions: 0,
+  hasClosedRoot: false,
 };
 
 /** Queries regions and groups. Each responds once it has the current zone table. */

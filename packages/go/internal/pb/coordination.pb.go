@@ -4364,7 +4364,9 @@ type ZoneDigest struct {
 	Sessions uint64 `protobuf:"varint,15,opt,name=sessions,proto3" json:"sessions,omitempty"`
 	// The regions of whose eventual data the cluster has applied only a part of a resync, in any
 	// zone.
-	TornBy        []string `protobuf:"bytes,16,rep,name=torn_by,json=tornBy,proto3" json:"torn_by,omitempty"`
+	TornBy []string `protobuf:"bytes,16,rep,name=torn_by,json=tornBy,proto3" json:"torn_by,omitempty"`
+	// Whether the cluster holds a root that etcd's authentication closes, in any zone.
+	HasClosedRoot bool `protobuf:"varint,17,opt,name=has_closed_root,json=hasClosedRoot,proto3" json:"has_closed_root,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4509,6 +4511,13 @@ func (x *ZoneDigest) GetTornBy() []string {
 		return x.TornBy
 	}
 	return nil
+}
+
+func (x *ZoneDigest) GetHasClosedRoot() bool {
+	if x != nil {
+		return x.HasClosedRoot
+	}
+	return false
 }
 
 // The znodes that are incompatible with a zone table.
@@ -6365,7 +6374,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"isDeletion\"f\n" +
 	"\fAccessResult\x12/\n" +
 	"\x06access\x18\x01 \x01(\v2\x17.meridian.v1.AccessListR\x06access\x12%\n" +
-	"\x04stat\x18\x02 \x01(\v2\x11.meridian.v1.StatR\x04stat\"\xe7\x03\n" +
+	"\x04stat\x18\x02 \x01(\v2\x11.meridian.v1.StatR\x04stat\"\x8f\x04\n" +
 	"\n" +
 	"ZoneDigest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\tR\x06digest\x12\x14\n" +
@@ -6386,7 +6395,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\fstore_digest\x18\r \x01(\tR\vstoreDigest\x12%\n" +
 	"\x0estore_revision\x18\x0e \x01(\x04R\rstoreRevision\x12\x1a\n" +
 	"\bsessions\x18\x0f \x01(\x04R\bsessions\x12\x17\n" +
-	"\atorn_by\x18\x10 \x03(\tR\x06tornBy\"\x89\x01\n" +
+	"\atorn_by\x18\x10 \x03(\tR\x06tornBy\x12&\n" +
+	"\x0fhas_closed_root\x18\x11 \x01(\bR\rhasClosedRoot\"\x89\x01\n" +
 	"\aZoneFit\x121\n" +
 	"\amisfits\x18\x01 \x03(\v2\x17.meridian.v1.ZoneMisfitR\amisfits\x12,\n" +
 	"\x05sizes\x18\x02 \x03(\v2\x16.meridian.v1.RangeSizeR\x05sizes\x12\x1d\n" +

@@ -53,6 +53,7 @@ export function readZoneDigest(
       backend: member.backendIn?.(path),
       isTorn: (lack ?? tree.copies.tornAt(path, false)) !== undefined,
       tornBy: tornBy(tree),
+      hasClosedRoot: (tree.stores.guard?.closedRoots.length ?? 0) > 0,
     },
   };
 }

@@ -44,6 +44,8 @@ export async function checkZones(
     tree.foresee({ ...issued, identities: ["super:node"], operation });
   if (refused !== undefined) return { error: encodeRefusal(refused) };
   if (tableWriter === undefined) return { zoneFit: {} };
+  const denial = await tableWriter.closedRoots.refuse(writer.identities ?? [], zonesPath);
+  if (denial !== undefined) return { error: encodeRefusal(denial) };
   const { misfits, sizes } = await tableWriter.check.judge(table, true);
   return { zoneFit: { misfits, sizes, handsOver: true } };
 }

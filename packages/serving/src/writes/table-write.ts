@@ -1,5 +1,15 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
-import type { Command, NodeOperation, Operation, Refused, Tree, ZoneFit } from "@meridian/tree";
+import {
+  type Command,
+  type Failure,
+  isTenant,
+  limitsStores,
+  type NodeOperation,
+  type Operation,
+  type Refused,
+  type Tree,
+  type ZoneFit,
+} from "@meridian/tree";
 import {
   entriesOf,
   parseZones,
@@ -24,8 +34,25 @@ export interface TableWrite {
 /** See `TableWriter`. */
 export interface TableWriting {
   readonly check: { judge(table: Uint8Array, isDryRun: boolean): Promise<ZoneFit> };
+  readonly closedRoots: {
+    refuse(identities: readonly string[], path: string): Promise<Failure | undefined>;
+  };
   write(write: TableWrite): Promise<Refused | "unavailable" | undefined>;
   look(): void;
+}
+
+/** The path of a table that a write changes, if it comes from a tenant. */
+export function tenantsTableIn({
+  operation,
+  identities,
+}: Pick<Command, "operation" | "identities">): string | undefined {
+  if (identities === undefined) return undefined;
+  const part = operation.kind === "multi" ? operation.operations.find(changesTable) : operation;
+  return part !== undefined && changesTable(part) && isTenant(identities) ? part.path : undefined;
+}
+
+function changesTable(part: Operation | NodeOperation): part is NodeOperation {
+  return "path" in part && part.kind !== "check" && limitsStores(part.path);
 }
 
 /** The zone table that a write installs, if any. */

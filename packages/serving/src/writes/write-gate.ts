@@ -2,7 +2,7 @@ import { type Command, type Refused, zonesPath } from "@meridian/tree";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { missingParentOf, type ParentKeeper, refuseOrphan } from "./foreign-parents.ts";
-import { zonesIn } from "./table-write.ts";
+import { tenantsTableIn, zonesIn } from "./table-write.ts";
 
 /**
  * How long a write waits for a quorum to confirm that its quota is full. After that, it passes the
@@ -36,10 +36,10 @@ type GateKeeper = ParentKeeper & Pick<ServingNode, "barrier" | "tableWriter">;
 
 /**
  * Rejects writes before they enter the log, if they exceed a quota, lack a parent in another
- * cluster, or contain a zone table that conflicts with the platform. All waiting writes share one
- * read index, and none costs a log entry. The read index is necessary because this node may not yet
- * have seen that space was freed. Later writes queue behind a waiting write, so none overtakes
- * another.
+ * cluster, contain a zone table that conflicts with the platform, or change a table that a closed
+ * root keeps from tenants. All waiting writes share one read index, and none costs a log entry. The
+ * read index is necessary because this node may not yet have seen that space was freed. Later
+ * writes queue behind a waiting write, so none overtakes another.
  */
 export class WriteGate {
   readonly #member: GateKeeper;
@@ -55,8 +55,10 @@ export class WriteGate {
   }
 
   /** Whether a write must go through the gate. If not, it may proceed immediately. */
-  concerns({ operation }: Pick<Command, "operation">): boolean {
+  concerns(write: Pick<Command, "operation" | "identities">): boolean {
+    const { operation } = write;
     if (this.#isAsking || this.#member.tree.isTight(operation)) return true;
+    if (tenantsTableIn(write) !== undefined) return true;
     // Most writes set a single znode, so handle that case inline.
     if (operation.kind === "set") return operation.path === zonesPath;
     if (missingParentOf(this.#member, operation) !== undefined) return true;
@@ -65,8 +67,10 @@ export class WriteGate {
 
   /** Admits or rejects a write, immediately or later, in the order in which writes were offered. */
   offer(write: GatedWrite): void {
-    const isPlain = zonesIn(write.command.operation) === undefined && !this.#lacksParent(write);
-    if (!this.#isAsking && isPlain && !this.#isInDoubt(write)) return write.pass(write.command);
+    const { command } = write;
+    const hasTable = (zonesIn(command.operation) ?? tenantsTableIn(command)) !== undefined;
+    const isPlain = !hasTable && !this.#lacksParent(write);
+    if (!this.#isAsking && isPlain && !this.#isInDoubt(write)) return write.pass(command);
     this.#waiting.push(write);
     if (!this.#isAsking) this.#ask();
   }
@@ -90,7 +94,7 @@ export class WriteGate {
   /** Admits or rejects the writes in order. One that takes time blocks the writes behind it. */
   #decideAll(asked: readonly GatedWrite[], passed: boolean): void {
     for (const [place, write] of asked.entries()) {
-      const deciding = this.#writeTable(write, passed) ?? this.#awaitParent(write, passed);
+      const deciding = this.#admitTenant(write, passed) ?? this.#decideSlowly(write, passed);
       if (deciding === undefined) {
         this.#decide(write, passed);
         continue;
@@ -104,6 +108,25 @@ export class WriteGate {
     }
     this.#isAsking = false;
     if (this.#waiting.length > 0) this.#ask();
+  }
+
+  /** Decides a tenant's write of a table, once the clusters have told of their closed roots. */
+  #admitTenant(write: GatedWrite, passed: boolean): Promise<Verdict> | undefined {
+    const { command } = write;
+    const { tableWriter, tree } = this.#member;
+    const path = write.isOwn === true ? undefined : tenantsTableIn(command);
+    if (path === undefined || tableWriter === undefined || tree.hasAnswered(command))
+      return undefined;
+    return tableWriter.closedRoots.refuse(command.identities ?? [], path).then((refusal) => {
+      if (refusal !== undefined) return { kind: "failed", hint: "", parts: [], ...refusal };
+      const deciding = this.#decideSlowly(write, passed);
+      if (deciding === undefined) this.#decide(write, passed);
+      return deciding;
+    });
+  }
+
+  #decideSlowly(write: GatedWrite, passed: boolean): Promise<Verdict> | undefined {
+    return this.#writeTable(write, passed) ?? this.#awaitParent(write, passed);
   }
 
   /** Judges and proposes a zone table; undefined for any other write. */

@@ -2,6 +2,7 @@ import { type Operation, verbs } from "@meridian/tree";
 import { StoreReports, WatchKind } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { shownReports } from "../../src/access/visibility.ts";
+import { quotasResponse } from "../../src/status.ts";
 import { certified, GuardedNode } from "./guarded-node.ts";
 
 const bob = certified("eu", "client", "bob");
@@ -144,6 +145,27 @@ test("a closed store keeps its place in the reports", () => {
   const reports = StoreReports.decode(StoreReports.encode({ stores }));
   for (const { identities = [] } of [bob, anonymous])
     expect(shownReports(tree, identities, reports).stores).toHaveLength(1);
+});
+
+test.for(places)("beside the root of %s, a tenant does not manage the platform", ([, store]) => {
+  const { tree } = nodeWith(store);
+  for (const table of ["quotas", "access"]) {
+    const write = { ...creation(`/meridian/${table}`), data: Buffer.from("[]") };
+    expect(tree.refuseRecordWrite(write, bob)?.message).toContain("only admins may manage");
+    expect(tree.refuseRecordWrite(write, admin)).toBeUndefined();
+  }
+  expect(tree.stores.guard?.refuse(bob.identities ?? [], "admin", "/meridian")).toBeDefined();
+});
+
+test("a quota on a key tells its size only to a caller that may read it", () => {
+  const node = nodeWith();
+  node.putTable("/meridian/quotas", JSON.stringify([{ path: key, nodesMax: 9 }]));
+  const [toAdmin, ...toOthers] = [admin, bob, anonymous].map((caller) => {
+    return quotasResponse(node.tree, caller).quotas?.[0];
+  });
+  expect(toAdmin).toMatchObject({ lacksData: false, nodes: 1 });
+  for (const quota of toOthers)
+    expect(quota).toMatchObject({ lacksData: true, nodes: 0, bytes: 0 });
 });
 
 test("only an admin can write accounts, which would close another's subtree", () => {

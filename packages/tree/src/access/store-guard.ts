@@ -33,13 +33,33 @@ import { revocationsPath } from "./revocations.ts";
 /** The tables that set a store's limits. No caller may write the other records of the platform. */
 const tables = [zonesPath, quotasPath, accessPath, revocationsPath, storesPath];
 
+/** Whether a path is in one of the tables that limit the stores. */
+export function limitsStores(path: string): boolean {
+  return path.startsWith(tablesPath) && tables.some((it) => isWithin(path, it));
+}
+
+/**
+ * The refusal of a caller that may not manage a path once the platform has a private store or a
+ * closed root. It serves a cluster whose own guard does not know that root.
+ */
+export function refuseManager(
+  rules: AccessRules | undefined,
+  identities: readonly string[],
+  path: string,
+): Failure | undefined {
+  if (!isTenant(identities)) return undefined;
+  const isNamed = namingRules(rules).permits(issuedIn(identities), "admin", path);
+  return isNamed ? undefined : notManager(identities, path);
+}
+
 /**
  * What the table of stores denies to tenants, in addition to the access rules: the private stores
  * of others, the tables that limit those stores, and the secrets of all stores. An access rule that
  * names a tenant lifts a denial. Logs are replayed through `refuseWrite`, so it must not change.
  *
  * Given `EtcdRoots`, it also keeps a root with etcd's authentication from every caller that has not
- * passed its door, except admins and nodes. That holds for a caller without an identity too.
+ * passed its door, except admins and nodes. That holds for a caller without an identity too. Such
+ * a root guards the tables from tenants, as a private store does.
  */
 export class StoreGuard {
   /** The roots of the private stores. */
@@ -80,7 +100,7 @@ export class StoreGuard {
     this.#closed = closedAmong(this.closedRoots, stores);
     for (const [root, untilMs] of past) this.#closedUntilMs.set(root, untilMs);
     this.hasAccounts = present.size + past.size > 0;
-    this.#naming = new AccessRules(rules?.table && namingPartOf(rules.table), rules?.regions);
+    this.#naming = namingRules(rules);
     this.roots = [...this.#private.entries()].map(([root]) => root);
     this.paths = [...this.roots, ...tables];
     this.hides = this.#private.size + this.#secrets.size + this.#deleted.size + past.size > 0;
@@ -93,7 +113,7 @@ export class StoreGuard {
 
   /** Whether a change at a path may be hidden from a tenant. */
   covers(path: string): boolean {
-    if (this.hasAccounts && (this.#closedAround(path) ?? this.#closedUntilMs.find(path)))
+    if (this.hasAccounts && (this.closedAround(path) ?? this.#closedUntilMs.find(path)))
       return true;
     return this.#secrets.has(path) || Boolean(this.#private.find(path) ?? this.#deleted.find(path));
   }
@@ -102,7 +122,7 @@ export class StoreGuard {
   refuse(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
     const refusal = this.refusePrivate(identities, verb, path);
     if (refusal !== undefined || this.closedRoots.length === 0) return refusal;
-    const root = this.#closedAround(path);
+    const root = this.closedAround(path);
     if (root === undefined || this.#passes(identities, verb, path, root)) return undefined;
     const message =
       `etcd's authentication closes ${quote(root)}: ` +
@@ -110,7 +130,8 @@ export class StoreGuard {
     return { code: "PERMISSION_DENIED", message };
   }
 
-  #closedAround(path: string): string | undefined {
+  /** The root at or above a path that etcd's authentication closes, if any. */
+  closedAround(path: string): string | undefined {
     const root = this.#closed.find(path);
     return root !== undefined && this.#closed.get(root) === true ? root : undefined;
   }
@@ -122,20 +143,17 @@ export class StoreGuard {
     return this.#private.get(root) !== undefined && this.#naming.permits(issued, verb, path);
   }
 
-  /** Like `refuse`, without etcd's authentication. That guards keys, and no figures. */
+  /** Like `refuse`, without the keys of closed roots. The figures of such a root are no secret. */
   refusePrivate(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
-    if (this.roots.length === 0) return undefined;
+    if (this.roots.length + this.closedRoots.length === 0) return undefined;
     const store = this.#private.get(this.#private.find(path) ?? "");
     const isWrite = verb === "write" || verb === "create" || verb === "delete";
-    const needed = isWrite && tables.some((it) => isWithin(path, it)) ? "admin" : verb;
+    const needed = isWrite && limitsStores(path) ? "admin" : verb;
     const isGuarded = store ? !isClientOf(store, identities) : this.#isLimit(needed, path);
     if (!isGuarded || this.#exempts(identities, needed, path)) return undefined;
+    if (store === undefined) return notManager(identities, path);
     const who = issuedIn(identities).join(", ");
-    return denied(
-      store === undefined
-        ? `only admins may manage ${quote(path)} on a platform with private stores, not ${who}`
-        : `${quote(path)} belongs to store ${store.name}, which does not allow ${who}`,
-    );
+    return denied(`${quote(path)} belongs to store ${store.name}, which does not allow ${who}`);
   }
 
   /** Returns a refusal if a caller may not read all guarded roots at and below a path. */
@@ -155,7 +173,7 @@ export class StoreGuard {
     const { identities = [], session = node?.owner ?? 0, owner } = issuer;
     const refusal = this.refuse(identities, verbsOfWrites[operation.kind], operation.path);
     if (refusal === undefined) return undefined;
-    const closed = this.#closedAround(operation.path);
+    const closed = this.closedAround(operation.path);
     if (closed !== undefined && this.#private.get(closed) === undefined) return refusal;
     const named = { session, owner, identities: issuedIn(identities) };
     return refuseWrite(this.#naming, named, operation, node) && refusal;
@@ -186,10 +204,11 @@ export class StoreGuard {
     });
   }
 
-  /** Whether an action manages the platform, or sets an ACL above a private store. */
+  /** Whether an action manages the platform, or sets an ACL above a private or closed root. */
   #isLimit(verb: Verb, path: string): boolean {
     if (verb !== "admin") return false;
-    return isWithin(path, systemPath) || this.roots.some((root) => isWithin(root, path));
+    const isBelow = (root: string): boolean => root !== path && isWithin(root, path);
+    return isWithin(path, systemPath) || this.roots.some(isBelow) || this.closedRoots.some(isBelow);
   }
 
   #exempts(identities: readonly string[], verb: Verb, path: string): boolean {
@@ -210,6 +229,17 @@ function closedAmong(closed: readonly string[], stores: readonly StoreRecord[]):
 function secretsOf({ protocol, root, superDigest, creation }: StoreRecord): readonly string[] {
   if (protocol === "etcd") return [joinPath(root, accountsName)];
   return (superDigest ?? creation?.revives?.superDigest) === undefined ? [] : [storesPath];
+}
+
+function namingRules(rules: AccessRules | undefined): AccessRules {
+  return new AccessRules(rules?.table && namingPartOf(rules.table), rules?.regions);
+}
+
+function notManager(identities: readonly string[], path: string): Failure {
+  return denied(
+    `only admins may manage ${quote(path)} on a platform with private stores ` +
+      `or etcd's authentication, not ${issuedIn(identities).join(", ")}`,
+  );
 }
 
 function denied(cause: string): Failure {

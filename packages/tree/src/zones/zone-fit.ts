@@ -100,9 +100,22 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
     const used = [path, ...size.roots.map((it) => it.path)].map((it) => usedIndexAt(state, it));
     return { ...size, usedIndex: Math.max(...used) };
   });
-  if (misfits.length > 0) return { misfits, sizes };
-  const unfit = [...unfitRoots(state, implied), ...partedChildren(state, table, implied)];
-  return { misfits: unfit.slice(0, violationsMax), sizes };
+  const unfit =
+    misfits.length > 0
+      ? misfits
+      : [...unfitRoots(state, implied), ...partedChildren(state, table, implied)];
+  return { misfits: unfit.slice(0, violationsMax).map((it) => withoutKey(state, it)), sizes };
+}
+
+/**
+ * A caller that may change zones need not be one that may read a closed root, and its verdict
+ * passes through other clusters. So it names only the root. A reason may quote a key or its value.
+ */
+function withoutKey({ stores }: State, misfit: ZoneViolation): ZoneViolation {
+  const root = stores.guard?.closedAround(misfit.path);
+  if (root === undefined) return misfit;
+  const hidden = "its keys do not fit the new zone, and etcd's authentication hides which";
+  return { path: root, reason: misfit.reason === unmoved ? unmoved : hidden };
 }
 
 /** The nodes in a template's place that would vanish from the list of their parent's children. */

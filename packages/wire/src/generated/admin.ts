@@ -2723,7 +2723,10 @@ export interface IQuotaUsage {
   readonly counting: boolean;
   /** Cluster that owns the path. Empty if every region does. */
   readonly owner: string;
-  /** Whether this cluster does not store the path, so that its figures say nothing. */
+  /**
+   * Whether the figures say nothing: this cluster does not store the path, or etcd's
+   * authentication hides it from the caller.
+   */
   readonly lacksData: boolean;
 }
 /** Codec of QuotaUsage. */

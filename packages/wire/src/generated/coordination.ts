@@ -3962,6 +3962,8 @@ export interface IZoneDigest {
    * zone.
    */
   readonly tornBy: readonly string[];
+  /** Whether the cluster holds a root that etcd's authentication closes, in any zone. */
+  readonly hasClosedRoot: boolean;
 }
 /** Codec of ZoneDigest. */
 export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDigest, readZoneDigest);
@@ -4017,6 +4019,9 @@ export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
     for (const item of m.tornBy) {
       w.string(130, item);
     }
+  if (m.hasClosedRoot !== undefined && m.hasClosedRoot !== false) {
+    w.bool(136, m.hasClosedRoot);
+  }
 }
 
 export function readZoneDigest(r: Reader): IZoneDigest {
@@ -4036,6 +4041,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   let storeRevisionValue = 0;
   let sessionsValue = 0;
   const tornByValue: string[] = [];
+  let hasClosedRootValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4087,6 +4093,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
       case 130:
         tornByValue.push(readString(r));
         break;
+      case 136:
+        hasClosedRootValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4108,6 +4117,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
     storeRevision: storeRevisionValue,
     sessions: sessionsValue,
     tornBy: tornByValue,
+    hasClosedRoot: hasClosedRootValue,
   };
 }
 

@@ -409,6 +409,7 @@ function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
     storeRevision: m.storeRevision === undefined ? 0 : integerWithin(m.storeRevision, 0, Infinity),
     sessions: m.sessions === undefined ? 0 : integerWithin(m.sessions, 0, Infinity),
     tornBy: m.tornBy?.slice() ?? [],
+    hasClosedRoot: m.hasClosedRoot ?? false,
   };
 }
 

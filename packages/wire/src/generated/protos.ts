@@ -1955,6 +1955,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 storeRevision: { type: "uint64", id: 14, protoName: "store_revision" },
                 sessions: { type: "uint64", id: 15 },
                 tornBy: { rule: "repeated", type: "string", id: 16, protoName: "torn_by" },
+                hasClosedRoot: { type: "bool", id: 17, protoName: "has_closed_root" },
               },
             },
             ZoneFit: {

@@ -764,7 +764,7 @@ class AccessResult(_message.Message):
     def __init__(self, access: _Optional[_Union[_common_pb2.AccessList, _Mapping]] = ..., stat: _Optional[_Union[_common_pb2.Stat, _Mapping]] = ...) -> None: ...
 
 class ZoneDigest(_message.Message):
-    __slots__ = ("digest", "nodes", "bytes", "ephemerals", "zones_version", "strangers", "backend", "is_torn", "stores", "is_in_use", "splits_session", "arriving_nodes", "store_digest", "store_revision", "sessions", "torn_by")
+    __slots__ = ("digest", "nodes", "bytes", "ephemerals", "zones_version", "strangers", "backend", "is_torn", "stores", "is_in_use", "splits_session", "arriving_nodes", "store_digest", "store_revision", "sessions", "torn_by", "has_closed_root")
     DIGEST_FIELD_NUMBER: _ClassVar[int]
     NODES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -781,6 +781,7 @@ class ZoneDigest(_message.Message):
     STORE_REVISION_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
     TORN_BY_FIELD_NUMBER: _ClassVar[int]
+    HAS_CLOSED_ROOT_FIELD_NUMBER: _ClassVar[int]
     digest: str
     nodes: int
     bytes: int
@@ -797,7 +798,8 @@ class ZoneDigest(_message.Message):
     store_revision: int
     sessions: int
     torn_by: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, digest: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., zones_version: _Optional[int] = ..., strangers: _Optional[int] = ..., backend: _Optional[str] = ..., is_torn: _Optional[bool] = ..., stores: _Optional[_Iterable[str]] = ..., is_in_use: _Optional[bool] = ..., splits_session: _Optional[bool] = ..., arriving_nodes: _Optional[int] = ..., store_digest: _Optional[str] = ..., store_revision: _Optional[int] = ..., sessions: _Optional[int] = ..., torn_by: _Optional[_Iterable[str]] = ...) -> None: ...
+    has_closed_root: bool
+    def __init__(self, digest: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., zones_version: _Optional[int] = ..., strangers: _Optional[int] = ..., backend: _Optional[str] = ..., is_torn: _Optional[bool] = ..., stores: _Optional[_Iterable[str]] = ..., is_in_use: _Optional[bool] = ..., splits_session: _Optional[bool] = ..., arriving_nodes: _Optional[int] = ..., store_digest: _Optional[str] = ..., store_revision: _Optional[int] = ..., sessions: _Optional[int] = ..., torn_by: _Optional[_Iterable[str]] = ..., has_closed_root: _Optional[bool] = ...) -> None: ...
 
 class ZoneFit(_message.Message):
     __slots__ = ("misfits", "sizes", "hands_over")
