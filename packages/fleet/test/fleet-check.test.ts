@@ -137,3 +137,29 @@ test("a zone with a wildcard, a stray template or an unknown priority is refused
     "10 zones[3].priority",
   ]);
 });
+
+test.for([
+  ["/regions/mars/etcd", "there is no region mars"],
+  ["/regions/*/etcd", "* is no wildcard"],
+  ["/meridian/etcd", "the platform's own tables"],
+] as const)("a door at %s could serve nothing, and is refused", async ([root, cause]) => {
+  const text = fleetWith(`doors: { etcd: { listen: "0.0.0.0:2379", root: "${root}" } }`);
+  await expect(checkFleet("fleet.yaml", text)).rejects.toThrow(cause);
+  expect(await refused(text)).toEqual(["6 doors.etcd.root"]);
+  expect(() => startingConfig(parseFleet("fleet.yaml", text), "eu-1")).toThrow(cause);
+});
+
+test.for(['allowAll: true, root: "/a/{region}"', 'allow: ["{node}"]'])(
+  "a store is the same at every node, so it cannot have %s",
+  async (settings) => {
+    const store = `stores: { app: { protocol: etcd, port: 23790, ${settings} } }`;
+    const text = fleetWith("doors: { ports: 23790-23799 }", store);
+    await expect(checkFleet("fleet.yaml", text)).rejects.toThrow("would differ from node to node");
+  },
+);
+
+test("a regional zone needs a home with a regional cluster", async () => {
+  const zone = "{ prefix: /r, consistency: regional, home: apac }";
+  const text = fleetWith(`zones: [{ prefix: /, consistency: strict }, ${zone}]`);
+  await expect(checkFleet("fleet.yaml", text)).rejects.toThrow("apac has no regional cluster");
+});

@@ -13,6 +13,7 @@ export { hasSecureMetrics } from "./config/safety/exposure.ts";
 export { literalPlaceholders } from "./config/safety/placeholders.ts";
 export { startFaults } from "./config/safety/start-faults.ts";
 export { type PlatformNames, unmatchedNames } from "./config/safety/unmatched-names.ts";
+export { doorMistakes } from "./config/safety/door-mistakes.ts";
 export { zoneMistakes } from "./config/safety/zone-mistakes.ts";
 export { mayBeEmpty, nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";

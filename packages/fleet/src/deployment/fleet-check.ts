@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 
-import { readPem, type Remark } from "@meridian/input";
+import { dotted, placeholdersIn, readPem, type Remark } from "@meridian/input";
 import { identityFault } from "@meridian/security";
 import {
+  doorMistakes,
   missingChoices,
   type NodeConfig,
   unmatchedNames,
@@ -44,6 +45,7 @@ export async function checkFleet(
         ...missingChoices(config, "{region}"),
         ...(await identityChoice(config, () => presented(node))),
         ...zoneMistakes(config),
+        ...doorMistakes(config),
         ...unmatchedNames(config, namesOf(fleet)),
         // Whether a member starts with a placeholder depends on its data. An edge has none.
         ...(node.role === "edge" ? (config.mistakes ?? []) : []),
@@ -53,12 +55,32 @@ export async function checkFleet(
   );
   const faults = [
     ...ofNodes.flat(),
+    ...varyingStores(fleet),
+    ...homelessZones(fleet),
     ...backupChoices(fleet, configs),
     ...backupFaults(fleet, configs),
     ...(impossibleStores(fleet)?.problems ?? []),
   ];
   if (faults.length > 0) throw errorAt(fleet, faults);
   return fleet;
+}
+
+/** A store is created once, with the settings of whichever node leads. */
+function varyingStores({ document: { stores } }: Fleet): readonly Remark[] {
+  return placeholdersIn({ stores }).map(({ path, text }) => ({
+    path: dotted(path),
+    message: `${text} would differ from node to node, but a store is one: write the value itself`,
+  }));
+}
+
+/** A node's own file need not list every regional cluster, but a fleet file does. */
+function homelessZones({ document: { zones = [], regions = {} } }: Fleet): readonly Remark[] {
+  return zones.flatMap(({ consistency, home = "" }, at) => {
+    const isNamed = consistency === "regional" && placeholdersIn(home).length === 0;
+    if (!isNamed || Object.hasOwn(regions, home)) return [];
+    const message = `${home} has no regional cluster: add it to \`regions\`, or choose another home`;
+    return { path: `zones[${at}].home`, message };
+  });
 }
 
 async function identityChoice(

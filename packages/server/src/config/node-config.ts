@@ -3,6 +3,7 @@ import { dirname, resolve } from "node:path";
 import { ConfigError, readText, type Remark } from "@meridian/input";
 import { errorIn, readDocument } from "@meridian/input/document";
 
+import { doorMistakes } from "./safety/door-mistakes.ts";
 import { placeholderMistakes } from "./safety/placeholders.ts";
 import { startFaults } from "./safety/start-faults.ts";
 import { type PlatformNames, unmatchedNames } from "./safety/unmatched-names.ts";
@@ -62,6 +63,7 @@ export function parseNodeConfig(file: string, text: string, known: PlatformNames
     ...placeholderMistakes(raw),
     ...unmatchedNames(raw, known),
     ...zoneMistakes(raw),
+    ...doorMistakes(raw),
   ];
   return {
     ...raw,
