@@ -4,14 +4,12 @@ import {
   type AccessRule,
   AccessRules,
   type AccessTable,
-  isSuper,
+  expandPrefix,
+  isWithin,
   parseAccess,
-  parseStores,
-  type Permit,
   regionTemplate,
-  StoreGuard,
-  storesPath,
-  type Verb,
+  unmatchedOrigin,
+  unmatchedPath,
 } from "@meridian/tree";
 import { blocked, MeridianError } from "@meridian/wire";
 
@@ -28,8 +26,10 @@ export type AccessClient = TableClient;
 
 /** Options for a call that reads or changes the access rules. */
 export interface AccessCallOptions extends TableCallOptions {
-  /** Applies the change even if it leaves the caller unable to edit the rules. */
+  /** Applies the change even if it locks the caller out, or seems to have no effect. */
   readonly force?: boolean | undefined;
+  /** The regions for which a template stands. */
+  readonly regions?: readonly string[];
 }
 
 /** A role or rule to grant to an identity or revoke from an identity. */
@@ -42,32 +42,6 @@ export interface Grant {
    */
   readonly role?: string | undefined;
   readonly rule?: AccessRule | undefined;
-}
-
-/** The result of an access check. */
-export interface AccessAnswer {
-  readonly permitted: boolean;
-  /**
-   * The permit that matched. Absent if none matched, no rules exist, or the caller is a superuser.
-   */
-  readonly by?: Permit | undefined;
-}
-
-/** An action of a caller with these identities. */
-export interface AccessQuestion {
-  readonly identities: readonly string[];
-  readonly verb: Verb;
-  readonly path: string;
-}
-
-/** The result of `judgeAccess`. */
-export interface AccessVerdict extends AccessAnswer {
-  /** Whether the platform has no access rules. */
-  readonly isOpen: boolean;
-  /** Why a store denies the action, if one does. */
-  readonly denial?: string | undefined;
-  /** Whether the verdict ignores the stores, because the client may not read their table. */
-  readonly ignoresStores?: boolean;
 }
 
 const empty: AccessTable = { version: 1, roles: {}, bindings: [] };
@@ -85,15 +59,16 @@ export async function accessTable(
 
 /**
  * Grants a role or rule to an identity and returns the updated table.
- * @throws {MeridianError} BAD_ARGUMENTS if the identity, role or rule is not valid, or if the
- * caller would lock itself out; otherwise the same errors as `Meridian.set`.
+ * @throws {MeridianError} BAD_ARGUMENTS if the identity, role or rule is not valid, if the change
+ * would have no effect, or if the caller would lock itself out; otherwise the same errors as
+ * `Meridian.set`.
  */
 export function grantAccess(
   client: AccessClient,
   grant: Grant,
   options: AccessCallOptions = {},
 ): Promise<AccessTable> {
-  return edit(client, options, (table) => granted(table, grant));
+  return edit(client, options, (table) => granted(table, grant, options));
 }
 
 /**
@@ -106,7 +81,7 @@ export function revokeAccess(
   grant: Grant,
   options: AccessCallOptions = {},
 ): Promise<AccessTable> {
-  return edit(client, options, (table) => revoked(table, grant));
+  return edit(client, options, (table) => revoked(table, grant, options));
 }
 
 /**
@@ -127,69 +102,6 @@ export function auditWrites(
   });
 }
 
-/**
- * Checks whether a caller with these identities may perform an action, and reports the matching
- * rule. `regions` are those for which a template stands.
- */
-export function testAccess(
-  table: AccessTable | undefined,
-  identities: readonly string[],
-  verb: Verb,
-  path: string,
-  regions: readonly string[] = [],
-): AccessAnswer {
-  if (table === undefined || isSuper(identities)) return { permitted: true };
-  const by = new AccessRules(table, regions).explain(identities, verb, path);
-  return by === undefined ? { permitted: false } : { permitted: true, by };
-}
-
-/** Reads the access rules and the table of stores, and judges an action by both. */
-export async function judgeAccess(
-  client: TableClient,
-  question: AccessQuestion,
-  regions: readonly string[],
-): Promise<AccessVerdict> {
-  const table = await accessTable(client);
-  const isOpen = table === undefined;
-  const byRules = {
-    ...testAccess(table, question.identities, question.verb, question.path, regions),
-    isOpen,
-  };
-  try {
-    const denial = await denialByStores(client, new AccessRules(table, regions), question);
-    return denial === undefined ? byRules : { permitted: false, isOpen, denial };
-  } catch (error) {
-    if (!(error instanceof MeridianError) || error.code !== "PERMISSION_DENIED") throw error;
-    return { ...byRules, ignoresStores: true };
-  }
-}
-
-/** Describes why a store denies a caller what the rules permit; undefined if none does. */
-async function denialByStores(
-  client: TableClient,
-  rules: AccessRules,
-  { identities, verb, path }: AccessQuestion,
-): Promise<string | undefined> {
-  const stores = parseStores((await readTable(client, storesPath, {}))?.text ?? "[]");
-  if (typeof stores === "string")
-    throw new MeridianError("UNSUPPORTED", `${stores}: upgrade this program`);
-  const guard = new StoreGuard(stores, rules);
-  const secret = verb === "read" ? guard.refuseSecret(identities, path) : undefined;
-  return (guard.refuse(identities, verb, path) ?? secret)?.message;
-}
-
-/**
- * Lists the permissions at a path. Empty if there are no rules, in which case every caller has full
- * access.
- */
-export function whoMay(
-  table: AccessTable | undefined,
-  path: string,
-  regions: readonly string[] = [],
-): readonly Permit[] {
-  return table === undefined ? [] : new AccessRules(table, regions).who(path);
-}
-
 /** Name of an identity's personal role. */
 export function ownRole(identity: string): string {
   const name = identity
@@ -202,25 +114,64 @@ export function ownRole(identity: string): string {
     .replace(/^[^a-z0-9]+/, "");
 }
 
-function granted(table: AccessTable, { identity, role, rule }: Grant): AccessTable {
-  const name = role ?? ownRole(identity);
+/** Whether a role has the name of an identity's personal role, or that name with a number. */
+function isOwnRole(role: string, identity: string): boolean {
+  return [1, Number(/\.(\d+)$/.exec(role)?.[1] ?? 1)].some((it) => role === numbered(identity, it));
+}
+
+function numbered(identity: string, number: number): string {
+  const suffix = number === 1 ? "" : `.${number}`;
+  return ownRole(identity).slice(0, 63 - suffix.length) + suffix;
+}
+
+/** The personal role for a new rule. Identities that map to one name are told apart by a number. */
+function roleFor(table: AccessTable, identity: string): string {
+  const isUnshared = (role: string) => holdersOf(table, role).every((it) => it === identity);
+  const held = rolesOf(table, identity).find((it) => isOwnRole(it, identity) && isUnshared(it));
+  if (held !== undefined) return held;
+  if (isUnshared(ownRole(identity))) return ownRole(identity);
+  let number = 2;
+  while (rulesOf(table, numbered(identity, number)) !== undefined) number += 1;
+  return numbered(identity, number);
+}
+
+function holdersOf({ bindings }: AccessTable, role: string): readonly string[] {
+  return bindings.flatMap((binding) => (binding.role === role ? binding.to : []));
+}
+
+/** The roles that are bound to an identity as it is written. */
+function rolesOf({ bindings }: AccessTable, identity: string): readonly string[] {
+  return [...new Set(bindings.flatMap(({ role, to }) => (to.includes(identity) ? role : [])))];
+}
+
+function granted(table: AccessTable, grant: Grant, options: AccessCallOptions): AccessTable {
+  const { identity, role, rule } = grant;
+  const name = role ?? roleFor(table, identity);
   const rules = rulesOf(table, name);
   if (rule === undefined && rules === undefined) {
     const known = Object.keys(table.roles).join(", ") || "none";
     throw new MeridianError("NO_NODE", `unknown role ${name}; available roles: ${known}`);
   }
-  const isShared = table.bindings.some((binding) => {
-    return binding.role === name && binding.to.some((other) => other !== identity);
-  });
-  if (role === undefined && isShared) {
-    throw new MeridianError(
-      "BAD_ARGUMENTS",
-      `the role ${name} is bound to other identities; specify a different role`,
-    );
-  }
   const roles =
     rule === undefined ? table.roles : { ...table.roles, [name]: merged(rules ?? [], rule) };
-  return { ...table, roles, bindings: bound(table.bindings, name, identity) };
+  const next = { ...table, roles, bindings: bound(table.bindings, name, identity) };
+  if (options.force === true) return next;
+  const inForce = new AccessRules(next, options.regions);
+  const faults = (rule ? [rule] : (rules ?? [])).map((it) => faultOfUse(inForce, identity, it));
+  if (faults.length === 0 || faults.includes(undefined)) return next;
+  throw new MeridianError("BAD_ARGUMENTS", `${identity}: ${faults[0]}; or force the change`);
+}
+
+/** Describes why an identity cannot use a rule. A caller with further identities still might. */
+function faultOfUse(rules: AccessRules, identity: string, rule: AccessRule): string | undefined {
+  const origin = rule.regions && unmatchedOrigin(identity, rule.regions);
+  if (origin !== undefined) return `${origin}: grant it for all regions`;
+  if (!rule.verbs.includes("watch")) return undefined;
+  const paths = expandPrefix(rule.prefix, rules.regions);
+  const sees = (["read", "list"] as const).some((verb) => {
+    return rule.verbs.includes(verb) || paths.some((it) => rules.reaches([identity], verb, it));
+  });
+  return sees ? undefined : `watch permits nothing without read at ${rule.prefix}: grant both`;
 }
 
 /** Adds a rule, merging its verbs into an existing rule with the same prefix and regions. */
@@ -251,8 +202,9 @@ function bound(
   return bindings.map((each) => (each === known ? { role, to: [...each.to, identity] } : each));
 }
 
-function revoked(table: AccessTable, { identity, role, rule }: Grant): AccessTable {
-  if (rule !== undefined) return withoutRule(table, identity, role ?? ownRole(identity), rule);
+function revoked(table: AccessTable, grant: Grant, options: AccessCallOptions): AccessTable {
+  const { identity, role, rule } = grant;
+  if (rule !== undefined) return withoutRule(table, { ...grant, rule }, options);
   const isMeant = (binding: AccessBinding): boolean =>
     binding.to.includes(identity) && (role === undefined || binding.role === role);
   if (!table.bindings.some(isMeant)) throw nothingTo(identity);
@@ -261,47 +213,87 @@ function revoked(table: AccessTable, { identity, role, rule }: Grant): AccessTab
     const to = binding.to.filter((other) => other !== identity);
     return to.length === 0 ? [] : [{ ...binding, to }];
   });
-  return withoutLoose({ ...table, bindings }, ownRole(identity));
+  // A personal role goes with its last binding.
+  const own = rolesOf(table, identity).filter((it) => isOwnRole(it, identity));
+  const roles = Object.entries(table.roles).filter(([name]) => {
+    return !own.includes(name) || bindings.some((binding) => binding.role === name);
+  });
+  return { ...table, roles: Object.fromEntries(roles), bindings };
 }
 
 function withoutRule(
   table: AccessTable,
-  identity: string,
-  role: string,
-  named: AccessRule,
+  { identity, role, rule: named }: Grant & { readonly rule: AccessRule },
+  { force, regions }: AccessCallOptions,
 ): AccessTable {
-  // Two identities can map to one personal role's name, and the role belongs to only one of them.
-  const holders = table.bindings.flatMap((binding) => (binding.role === role ? binding.to : []));
-  if (holders.length > 0 && !holders.includes(identity)) throw nothingTo(identity);
-  const rules = rulesOf(table, role) ?? [];
-  const left = rules.flatMap((rule): AccessRule[] => {
-    const isMeant = named.regions ? isAlike(rule, named) : rule.prefix === named.prefix;
-    if (!isMeant) return [rule];
-    const kept = rule.verbs.filter((verb) => !named.verbs.includes(verb));
-    return kept.length === 0 ? [] : [{ ...rule, verbs: kept }];
+  const held = rolesOf(table, identity);
+  if (role !== undefined && !held.includes(role) && holdersOf(table, role).length > 0)
+    throw nothingTo(identity);
+  const names = role === undefined ? held.filter((it) => isOwnRole(it, identity)) : [role];
+  const rules = names.flatMap((name) => rulesOf(table, name) ?? []);
+  const meant = rules.filter((rule) => {
+    const isThere = named.regions ? isAlike(rule, named) : rule.prefix === named.prefix;
+    return isThere && rule.verbs.some((verb) => named.verbs.includes(verb));
   });
-  if (verbsIn(left) === verbsIn(rules)) throw nothingTo(identity);
-  return { ...table, roles: { ...table.roles, [role]: left } };
+  if (meant.length === 0) throw rules.length === 0 ? nothingTo(identity) : noRule(named, rules);
+  const reduced = (rule: AccessRule): readonly AccessRule[] => {
+    if (!meant.includes(rule)) return [rule];
+    const verbs = rule.verbs.filter((verb) => !named.verbs.includes(verb));
+    return verbs.length === 0 ? [] : [{ ...rule, verbs }];
+  };
+  const roles = Object.entries(table.roles).map(
+    ([name, it]) => [name, it.flatMap(reduced)] as const,
+  );
+  const next = { ...table, roles: Object.fromEntries(roles) };
+  if (force !== true && held.some((it) => names.includes(it))) {
+    const left = held.flatMap((name) => rulesOf(next, name) ?? []);
+    const inForce = new AccessRules(next, regions);
+    for (const rule of meant) {
+      const verbs = rule.verbs.filter((verb) => named.verbs.includes(verb));
+      refuseKept(inForce, identity, { ...rule, verbs }, left);
+    }
+  }
+  return next;
+}
+
+/** Refuses to revoke what another rule of the identity permits in full. Narrowing is fine. */
+function refuseKept(
+  rules: AccessRules,
+  identity: string,
+  { prefix, verbs, regions, template }: AccessRule,
+  left: readonly AccessRule[],
+): void {
+  if (unmatchedPath(prefix, { templates: template === true }) !== undefined) return;
+  for (const other of left) {
+    const kept = verbs.filter((verb) => other.verbs.includes(verb));
+    const isAround =
+      template === true && other.template === true
+        ? isWithin(prefix, other.prefix)
+        : rules.covers(other, prefix);
+    const isForAll = !other.regions || regions?.every((it) => other.regions?.includes(it));
+    if (kept.length === 0 || !isAround || isForAll !== true) continue;
+    throw blocked(
+      `${identity} would keep ${kept.join(",")} at ${prefix} through its rule at ` +
+        `${other.prefix}: revoke that first, or force the change`,
+    );
+  }
 }
 
 function rulesOf({ roles }: AccessTable, role: string): readonly AccessRule[] | undefined {
   return Object.hasOwn(roles, role) ? roles[role] : undefined;
 }
 
-function verbsIn(rules: readonly AccessRule[]): number {
-  return rules.reduce((sum, { verbs }) => sum + verbs.length, 0);
-}
-
-/** Drops a personal role once it has no bindings. */
-function withoutLoose(table: AccessTable, role: string): AccessTable {
-  if (table.bindings.some((binding) => binding.role === role)) return table;
-  const roles = Object.entries(table.roles).filter(([name]) => name !== role);
-  return { ...table, roles: Object.fromEntries(roles) };
-}
-
 function nothingTo(whom: string): MeridianError {
   const message =
     `no rule is granted directly to ${whom}; ` + "run `meridian access ls` to list all rules";
+  return new MeridianError("NO_NODE", message);
+}
+
+function noRule({ prefix }: AccessRule, rules: readonly AccessRule[]): MeridianError {
+  const paths = [...new Set(rules.map((it) => it.prefix))];
+  const message = paths.includes(prefix)
+    ? `the identity's rule at ${prefix} has other verbs or regions; see \`meridian access ls\``
+    : `the identity has no rule at ${prefix}; its rules are at ${paths.join(", ")}`;
   return new MeridianError("NO_NODE", message);
 }
 

@@ -1,15 +1,19 @@
 export {
   type AccessQuestion,
-  accessTable,
   type AccessVerdict,
+  judgeAccess,
+  pathsAsked,
+  testAccess,
+  whoMay,
+} from "./access-questions.ts";
+export { unmatchedPermit, unmatchedPrefix } from "./unmatched-entries.ts";
+export {
+  accessTable,
   auditWrites,
   type Grant,
   grantAccess,
-  judgeAccess,
   ownRole,
   revokeAccess,
-  testAccess,
-  whoMay,
 } from "./access-rules.ts";
 export { type AuditCheck, AuditReader, type AuditRecord, verifyRecords } from "./audit-trail.ts";
 export { addressFor, type TopologyNode } from "./address.ts";

@@ -1,3 +1,4 @@
+import type { Verb } from "@meridian/tree";
 import { expect, test } from "vitest";
 import {
   accessTable,
@@ -11,7 +12,7 @@ import {
 import { TableClient } from "./table-client.ts";
 
 const web = "meridian://shop/*/client/web";
-const rule = (prefix: string, ...verbs: ("read" | "write" | "list")[]): Grant["rule"] => ({
+const rule = (prefix: string, ...verbs: Verb[]): Grant["rule"] => ({
   prefix,
   verbs,
 });
@@ -101,4 +102,90 @@ test("a role may have the name of an object's property", async () => {
   const named = { ...grant, rule: rule("/a", "read") };
   await expect(revokeAccess(client, named)).rejects.toMatchObject({ code: "NO_NODE" });
   expect(whoMay(await grantAccess(client, named), "/a")).toHaveLength(1);
+});
+
+const regions = ["eu", "us"];
+
+/** Changes the rules of one identity on a platform with two regions. */
+function rulesOf(identity: string, client = new TableClient()) {
+  const change = (method: typeof grantAccess) => (given: Grant["rule"], force?: true) =>
+    method(client, { identity, rule: given }, { regions, force });
+  return { client, grant: change(grantAccess), revoke: change(revokeAccess) };
+}
+
+test.for([
+  ["user:ann", "a bearer token names no region"],
+  ["meridian://shop/any/client/zed", "its certificate names the region any"],
+])("a rule for callers from a region is not granted to %s", async ([identity = "", cause]) => {
+  const { client, grant } = rulesOf(identity);
+  const fromEu = { prefix: "/a", verbs: ["read"], regions: ["eu"] } as const;
+  await expect(grant(fromEu)).rejects.toThrow(cause);
+  await grantAccess(client, { identity: web, role: "near", rule: fromEu });
+  await expect(grantAccess(client, { identity, role: "near" })).rejects.toThrow(cause);
+  expect((await grant(fromEu, true)).bindings).toHaveLength(2);
+});
+
+test("the verb watch is granted, and said to work, only with read", async () => {
+  const { grant } = rulesOf("user:ann");
+  await expect(grant(rule("/a", "watch"))).rejects.toThrow("watch permits nothing without read");
+  await grant(rule("/a/b", "read"));
+  const table = await grant(rule("/a", "watch"));
+  expect(testAccess(table, ["user:ann"], "watch", "/a/b").permitted).toBe(true);
+  expect(testAccess(table, ["user:ann"], "watch", "/a")).toEqual({
+    permitted: false,
+    denial: "no rule permits read at /a, which watch needs",
+  });
+});
+
+test("a write of a system table is said to need admin", async () => {
+  const table = await rulesOf("user:ann").grant(rule("/", "write"));
+  expect(testAccess(table, ["user:ann"], "write", "/meridian/quotas").permitted).toBe(false);
+});
+
+test("identities whose roles would have one name each get their own", async () => {
+  const star = rulesOf(web);
+  const any = rulesOf(web.replace("*", "any"), star.client);
+  await any.grant(rule("/a", "read"));
+  await star.grant(rule("/b", "read"));
+  const table = await star.grant(rule("/c", "read"));
+  expect(table.bindings.map(({ role }) => role)).toEqual([ownRole(web), `${ownRole(web)}.2`]);
+  await expect(star.revoke(rule("/a", "read"))).rejects.toThrow("its rules are at /b, /c");
+  await any.revoke(undefined);
+  expect(Object.values((await star.revoke(rule("/b", "read"))).roles)).toEqual([
+    [rule("/c", "read")],
+  ]);
+  expect((await star.revoke(undefined)).roles).toEqual({});
+});
+
+test.for([
+  ["/d", "/d/sub"],
+  ["/regions/{region}/web", "/regions/eu/web"],
+  ["/regions/{region}", "/regions/{region}/web"],
+])("with a rule at %s, revoking %s is refused", async ([wide = "", narrow = ""]) => {
+  const { grant, revoke } = rulesOf(web);
+  await grant(rule(wide, "read"));
+  await grant(rule(narrow, "read", "write"));
+  await expect(revoke(rule(narrow, "read"))).rejects.toThrow(`through its rule at ${wide}`);
+  await revoke(rule(narrow, "write"));
+  await revoke(rule(narrow, "read"), true);
+  await grant(rule(narrow, "read"));
+  // This narrows the access.
+  expect(Object.values((await revoke(rule(wide, "read"))).roles).flat()).toMatchObject([
+    { prefix: narrow },
+  ]);
+});
+
+test("a question about a template is about each region, and one with * is refused", async () => {
+  const { grant } = rulesOf(web);
+  const path = "/regions/{region}/web";
+  await grant(rule(path, "read"));
+  const table = await grant(rule("/regions/eu", "write"));
+  expect(whoMay(table, path, regions)).toHaveLength(2);
+  expect(testAccess(table, [web], "read", path, regions).by?.rule.prefix).toBe(path);
+  expect(testAccess(table, [web], "write", path, regions)).toEqual({
+    permitted: false,
+    denial: "no rule permits write at /regions/us/web",
+  });
+  expect(() => whoMay(table, "/regions/*/web", regions)).toThrow("no wildcard");
+  expect(() => testAccess(table, [web], "read", "/regions/*/web", regions)).toThrow("no wildcard");
 });

@@ -4,6 +4,7 @@ import {
   type Grant,
   grantAccess,
   judgeAccess,
+  pathsAsked,
   revokeAccess,
 } from "@meridian/admin";
 import type { ManagementHandlers } from "@meridian/transport";
@@ -44,7 +45,9 @@ export function accessMethods(
       if (path !== "") checkPath(path);
       const tree = new CallerTree(context, caller, options);
       const rules = new AccessRules(await accessTable(tree), tree.directory.regions);
-      return policyOf(rules.table, path === "" ? undefined : (rule) => rules.covers(rule, path));
+      if (path === "") return policyOf(rules.table);
+      const paths = pathsAsked(path, rules.regions);
+      return policyOf(rules.table, (rule) => paths.some((it) => rules.covers(rule, it)));
     },
     async grantAccess(request, caller) {
       const { rule, role, force, options } = request;
@@ -54,14 +57,20 @@ export function accessMethods(
       const tree = new CallerTree(context, caller, options);
       // The first rule withdraws the access of every other caller.
       const isFirst = (await accessTable(tree)) === undefined;
-      const table = await grantAccess(tree, grantOf(request), { force }).catch(blockLockout);
+      const table = await grantAccess(tree, grantOf(request), {
+        force,
+        regions: tree.directory.regions,
+      }).catch(blockLockout);
       const unconfirmed = isFirst ? await awaitWithdrawal(context, caller, accessPath) : [];
       return { ...policyOf(table), unconfirmed };
     },
     async revokeAccess(request, caller) {
       const { force, options } = request;
       const tree = new CallerTree(context, caller, options);
-      const table = await revokeAccess(tree, grantOf(request), { force }).catch(blockLockout);
+      const table = await revokeAccess(tree, grantOf(request), {
+        force,
+        regions: tree.directory.regions,
+      }).catch(blockLockout);
       return {
         ...policyOf(table),
         unconfirmed: await awaitWithdrawal(context, caller, accessPath),

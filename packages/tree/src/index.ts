@@ -6,6 +6,7 @@ export {
   parseAccess,
   systemPath,
   type Verb,
+  verbFor,
   verbs,
 } from "./access/access-table.ts";
 export { refuseByRules } from "./access/access-check.ts";
@@ -13,6 +14,7 @@ export {
   type IdentityScope,
   unmatchedCallerRegion,
   unmatchedIdentity,
+  unmatchedOrigin,
   unmatchedVerb,
 } from "./access/names.ts";
 export {
@@ -221,6 +223,7 @@ export {
   restrictsMore,
   strayTemplates,
   tablesPath,
+  unmatchedHome,
   unmatchedPath,
   unmatchedRegion,
   validatePath,

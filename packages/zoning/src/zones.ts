@@ -21,6 +21,7 @@ import {
   zonesWith,
 } from "@meridian/zones";
 import type { PlatformAccess } from "./access.ts";
+import { refuseIdleSettings } from "./idle-settings.ts";
 import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
 import { awaitChange } from "./platform-request.ts";
@@ -235,8 +236,11 @@ export class Zones {
     };
     const after = change && settingsOf(prefix, own, before, { ...change, ...kind });
     checkHome(after, this.#context.directory.regions, groups);
-    if (after && change)
-      checkAcks(after, change, holdersOf(after, this.#context.directory.regions));
+    if (after && change) {
+      const holders = holdersOf(after, this.#context.directory.regions);
+      checkAcks(after, change, holders);
+      refuseIdleSettings({ own, after, change }, holders);
+    }
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
     if (after !== undefined) checkResidency(after, this.#context.directory.sites);

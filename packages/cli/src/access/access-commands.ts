@@ -21,6 +21,9 @@ export interface GrantOptions extends DataOptions {
   readonly force?: true;
 }
 
+/** A permit, with the cause if it matches nothing. */
+type Judged = Permit & { readonly unmatched?: string | undefined };
+
 const columns: readonly Column<Permit>[] = [
   { head: "IDENTITY", cell: ({ to }) => to },
   { head: "VERBS", cell: ({ rule }) => rule.verbs.join(",") },
@@ -28,13 +31,21 @@ const columns: readonly Column<Permit>[] = [
   { head: "ROLE", cell: ({ role }) => role, expendable: 2 },
   { head: "REGIONS", cell: ({ rule }) => rule.regions?.join(",") ?? "any", expendable: 1 },
 ];
+/** Shown only if some permit matches nothing. */
+const matchesColumn: Column<Judged> = {
+  head: "MATCHES",
+  cell: ({ unmatched }) => (unmatched === undefined ? "" : "nothing"),
+};
 const open = "no access rules are defined: every caller has full access";
 
 /** `meridian access ls`: lists every rule and the identities it applies to. */
 export async function list(options: DataOptions): Promise<ExitCode> {
   const rules = await readRules(options);
-  if (options.output === "json") await printJson({ rules: rules ?? null });
-  else await tell(permitsIn(rules), rules);
+  const permits = await judged(permitsIn(rules), options);
+  const unmatched = permits.filter((it) => it.unmatched !== undefined).map(jsonOf);
+  if (options.output === "json")
+    await printJson({ rules: rules ?? null, ...(unmatched.length > 0 && { unmatched }) });
+  else await tell(permits, rules);
   return exitCodes.ok;
 }
 
@@ -45,7 +56,7 @@ export async function who(path: string, options: DataOptions): Promise<ExitCode>
   const { whoMay } = await import("@meridian/admin");
   const rules = await readRules(options);
   const { regions } = await directoryOf(await askTopology(options));
-  const permits = whoMay(rules, path, regions);
+  const permits = await judged(whoMay(rules, path, regions), options);
   if (options.output === "json") {
     await printJson({ path, open: rules === undefined, permits: permits.map(jsonOf) });
   } else await tell(permits, rules);
@@ -140,7 +151,10 @@ export async function change(
     async (meridian) => {
       const admin = await import("@meridian/admin");
       const withdraws = action === "revoke" || (await admin.accessTable(meridian)) === undefined;
-      const table = await admin[method](meridian, grant, { force });
+      const table = await admin[method](meridian, grant, {
+        force,
+        regions: meridian.regions.names,
+      });
       const late = withdraws ? await awaitWithdrawal(meridian, accessPath, options) : [];
       return { rules: table, unconfirmed: late };
     },
@@ -160,12 +174,25 @@ function permitsIn(rules: AccessTable | undefined): readonly Permit[] {
   });
 }
 
-async function tell(permits: readonly Permit[], rules: AccessTable | undefined): Promise<void> {
-  if (rules === undefined) note(open);
-  else await print(fittingTable(columns, permits, terminalWidth()));
+async function judged(
+  permits: readonly Permit[],
+  options: DataOptions,
+): Promise<readonly Judged[]> {
+  if (permits.length === 0) return permits;
+  const { unmatchedPermit } = await import("@meridian/admin");
+  const directory = await directoryOf(await askTopology(options));
+  return permits.map((it) => ({ ...it, unmatched: unmatchedPermit(it, directory) }));
 }
 
-function jsonOf({ role, rule, to }: Permit): object {
+async function tell(permits: readonly Judged[], rules: AccessTable | undefined): Promise<void> {
+  if (rules === undefined) return note(open);
+  const causes = new Set(permits.flatMap(({ unmatched }) => unmatched ?? []));
+  const shown: readonly Column<Judged>[] = causes.size > 0 ? [...columns, matchesColumn] : columns;
+  await print(fittingTable(shown, permits, terminalWidth()));
+  for (const cause of causes) note(cause);
+}
+
+function jsonOf({ role, rule, to, unmatched }: Judged): object {
   const { prefix, verbs, regions } = rule;
-  return { identity: to, verbs, path: prefix, role, regions: regions ?? null };
+  return { identity: to, verbs, path: prefix, role, regions: regions ?? null, unmatched };
 }

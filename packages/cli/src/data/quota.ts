@@ -19,7 +19,7 @@ const head = ["PATH", "NODES", "OF", "BYTES", "OF", "OWNER"];
 /** `meridian quota ls`: lists quotas and usage. Exits with code 8 if a cluster is unreachable. */
 export async function list(path: string | undefined, options: DataOptions): Promise<ExitCode> {
   const { region } = findPlatform(options);
-  const [{ quotaUsages, uncoveredZones }, openChannel] = await Promise.all([
+  const [{ quotaUsages, uncoveredZones, unmatchedPrefix }, openChannel] = await Promise.all([
     import("@meridian/admin"),
     channelOpener(),
   ]);
@@ -33,10 +33,14 @@ export async function list(path: string | undefined, options: DataOptions): Prom
     path === undefined
       ? undefined
       : [path, ...(directory?.regions ?? []).map((it) => path.replace("{region}", it))];
-  const quotas = found.quotas.filter((quota) => paths?.includes(quota.path) ?? true);
+  // The servers list a template as one quota for each region.
+  const quotas = found.quotas
+    .filter((quota) => paths?.includes(quota.path) ?? true)
+    .map((it) => ({ ...it, unmatched: directory && unmatchedPrefix(it.path, false, directory) }));
   if (options.output === "json") await printJson({ quotas: quotas.map(jsonOf), unreachable });
   else {
     await print(table(head, quotas.map(rowOf)));
+    for (const { unmatched } of quotas) if (unmatched !== undefined) note(unmatched);
     for (const cluster of unreachable) {
       note(`no member of cluster ${cluster} is responding`);
     }
@@ -137,9 +141,11 @@ function jsonOf({ nodesMax, bytesMax, ...usage }: QuotaUsage): object {
   return { ...usage, nodesMax: nodesMax ?? null, bytesMax: bytesMax ?? null };
 }
 
-function rowOf(usage: QuotaUsage): readonly unknown[] {
+function rowOf(usage: QuotaUsage & { readonly unmatched: string | undefined }): readonly unknown[] {
   const { path, nodes, nodesMax = "any", bytes, bytesMax = "any", owner, isCounting } = usage;
   const who = owner === "" ? "each region" : owner;
+  if (usage.unmatched !== undefined)
+    return [path, nodes, nodesMax, bytes, bytesMax, "(matches nothing)"];
   if (usage.lacksData) return [path, "unknown", nodesMax, "unknown", bytesMax, who];
   return [path, nodes, nodesMax, bytes, bytesMax, isCounting ? `${who} (counting)` : who];
 }

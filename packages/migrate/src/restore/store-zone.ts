@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { KnownStore } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
-import { type Zone, type ZoneChange, zonesPath } from "@meridian/zones";
+import { otherHolders, type Zone, type ZoneChange, zonesPath } from "@meridian/zones";
 import { tableOf } from "./zones.ts";
 
 /**
@@ -25,7 +25,11 @@ export async function restoreStoreZone(
 ): Promise<MeridianError | undefined> {
   const { name, root } = saved;
   const present = new Map(Object.entries(policyOf(await zoneAt(meridian, root))));
-  const changes = Object.entries(policyOf(saved.zone)).filter(([key, value]) => {
+  const { acks: _, acksShort: __, ...unacked } = saved.zone;
+  // `all` waits for no region then, and would be refused with the other settings.
+  const isAlone = otherHolders(saved.zone, saved.home, meridian.regions.names).length === 0;
+  const zone = saved.zone.acks === "all" && isAlone ? unacked : saved.zone;
+  const changes = Object.entries(policyOf(zone)).filter(([key, value]) => {
     return !isDeepStrictEqual(value, present.get(key));
   });
   if (changes.length === 0) return undefined;

@@ -52,7 +52,7 @@ export function unmatchedIdentity(text: string, scope: IdentityScope): string | 
     return `${quote(text)} names several identities: give each one separately`;
   if (text.includes("*") && !wildcards)
     return `* is no wildcard in ${quote(text)}: name each identity`;
-  const fault = /\{\w*\}/.test(text)
+  const fault = /\{\w*\}|[:/=]\$[A-Za-z_]/.test(text)
     ? `it has a placeholder: write the name${wildcards ? ", or *" : ""}`
     : faultOfKind(kind, text.slice(text.indexOf(":") + 1), scope);
   return fault && `${quote(text)} matches no caller: ${fault}`;
@@ -66,6 +66,15 @@ export function unmatchedCallerRegion(
   if (name === "any" || (regions === undefined && certificatePart.test(name))) return undefined;
   if (regions !== undefined) return unmatchedRegion(name, regions);
   return `region names must be lowercase, such as eu-west; found ${quote(name)}`;
+}
+
+/** Describes why a rule for callers from some regions is of no use to an identity. */
+export function unmatchedOrigin(identity: string, from: readonly string[]): string | undefined {
+  const limit = `the rule is for callers from ${from.join(", ")}`;
+  if (identity.startsWith("user:")) return `${limit}, but a bearer token names no region`;
+  const region = identity.startsWith("meridian://") ? identity.split("/")[3] : undefined;
+  if (region === undefined || matchesAny(region, from)) return undefined;
+  return `${limit}, but its certificate names the region ${region}`;
 }
 
 /** Describes why a word is none of the verbs, or returns undefined. */

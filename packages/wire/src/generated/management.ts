@@ -863,8 +863,8 @@ export interface IChangeAccessRequest {
    */
   readonly rule: IAccessRule | undefined;
   /**
-   * Applies the change even if it leaves the caller unable to edit the rules, or names a region
-   * without nodes.
+   * Applies the change even if it leaves the caller unable to edit the rules, names a region without
+   * nodes, or seems to have no effect.
    */
   readonly force: boolean;
   /** Options. */

@@ -30,6 +30,26 @@ test("a zone is refused with a name that matches nothing", async () => {
   }
 });
 
+test("a setting that would have no effect is refused, and a zone keeps one it has", async () => {
+  const { client, done } = await staged();
+  for (const [settings, advice] of [
+    [{ ...homeIn(a), conflict: "counter" }, "conflict applies only"],
+    [{ consistency: "strict", conflict: "map" }, "conflict applies only"],
+    [{ ...homeIn(a), acksShort: "fail" }, "acksShort requires acks"],
+    [{ ...homeIn(a), acks: "all", residency: [a] }, `no region other than ${a}`],
+    [{ ...homeIn(a), acks: "all", replicate: "none" }, "no other region holds"],
+  ] as const) {
+    await expect(done(client.zones.put("/new", settings))).rejects.toThrow(advice);
+  }
+  await done(
+    client.zones.put("/new", { consistency: "eventual", conflict: "counter", acks: "all" }),
+  );
+  const { after } = await done(client.zones.put("/new", homeIn(a)));
+  await done(client.zones.put("/new", { ...after, edge: "none" }));
+  await done(client.zones.put("/new", { acksShort: "fail" }));
+  await done(client.zones.put("/new", { consistency: "strict" }));
+});
+
 test("old zones with such names block no change, and can be removed", async () => {
   const { stage, client, done } = await staged();
   await addOldZone(stage, { prefix: "/old/*", ...homeIn(a), replicate: ["mars"] });

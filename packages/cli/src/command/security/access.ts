@@ -126,10 +126,7 @@ function changing(command: Command): Command {
   return command
     .option("--verbs <verb,...>", `${verbs.join(", ")}, or all`, verbsOf)
     .option("--role <name>", "role that holds the rule (default: a role for this identity only)")
-    .option(
-      "--force",
-      "apply the change even if it locks you out, or names a region without nodes",
-    );
+    .option("--force", "apply the change even if it locks you out, or seems to have no effect");
 }
 
 function verbsOf(text: string): readonly Verb[] {
