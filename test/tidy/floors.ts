@@ -37,7 +37,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   calls: ["client", "input", "routing", "serving", "transport", "tree", "wire", "zoning"],
   replica: ["consensus", "control", "serving", "storage", "transport", "tree", "wire"],
   metrics: ["control", "serving", "wire"],
-  doors: ["control", "metrics", "routing", "serving", "transport", "tree", "wire"],
+  doors: ["admin", "control", "metrics", "routing", "serving", "transport", "tree", "wire"],
   backup: ["admin", "client", "input", "merge", "transport", "tree", "wire"],
   dashboard: ["admin"],
   global: ["consensus", "replica", "serving", "storage", "transport", "wire"],

@@ -29,7 +29,7 @@ const attemptsMax = 16;
 
 /** Reads a table's node with strict consistency. Returns undefined if it does not exist. */
 export async function readTable(
-  client: TableClient,
+  client: Pick<TableClient, "get">,
   path: string,
   { deadlineMs, signal }: TableCallOptions,
 ): Promise<TableNode | undefined> {

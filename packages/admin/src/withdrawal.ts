@@ -39,7 +39,7 @@ const pollMs = 50;
  * then, so a failure to ask counts as a missing confirmation, and is not thrown.
  */
 export async function unconfirmedRegions(
-  client: TableClient,
+  client: Pick<TableClient, "get">,
   path: string,
   wait: ConfirmationWait,
 ): Promise<readonly IUnconfirmedRegion[]> {

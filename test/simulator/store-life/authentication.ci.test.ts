@@ -4,7 +4,7 @@ import { plainCall } from "@meridian/replica/harness";
 import { accessPath, quotasPath, verbs, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { EtcdClient } from "../doors/etcd-client.ts";
-import { a, b } from "../zones/staged.ts";
+import { a, b, c } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
 
 const closes = "etcd's authentication closes";
@@ -24,6 +24,7 @@ async function doorAt(
   await call("KV/Put", { key: Buffer.from("/key"), value: Buffer.from("hunter2") });
   await call("Auth/UserAdd", { name: "root", password: "", options: { no_password: true } });
   await call("Auth/UserGrantRole", { user: "root", role: "root" });
+  client.certified = "root";
   return call;
 }
 
@@ -121,4 +122,51 @@ test("a root that one region closes keeps tenants from the global tier's tables"
   expect(await call("client/ops", { set: quotas })).toBe("");
   link("global", a, { cut: true });
   expect(await call("client/batch", { set: quotas })).toContain(refused);
+});
+
+test("`auth enable` fails until a region that holds the root has confirmed", async () => {
+  const made = await storeStage();
+  const { client, create, done, link, run, treeOf } = made;
+  const { id, root } = await create("s");
+  await done(client.zones.put(root, { replicate: [b] }));
+  const call = await doorAt(made, root, id);
+  await run(2_000);
+  const cut = (region: string, isCut: boolean) => {
+    for (const other of [a, b, c, "global"].filter((it) => it !== region))
+      link(region, other, { cut: isCut });
+  };
+  cut(b, true);
+  const unconfirmed = `authentication is on, but not confirmed by ${b}, which`;
+  await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);
+  expect(treeOf(a).stores.guard?.closedRoots).toEqual([root]);
+  await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);
+  cut(b, false);
+  cut(c, true);
+  await run(10_000);
+  await call("Auth/AuthEnable");
+  expect(treeOf(b).stores.guard?.closedRoots).toEqual([root]);
+});
+
+test("`auth enable` needs only a majority of each region's voters", async () => {
+  const made = await storeStage(undefined, [], { regionalVoters: 3 });
+  const { client, create, done, run, stage } = made;
+  const { id, root } = await create("s");
+  await done(client.zones.put(root, { replicate: "all" }));
+  const call = await doorAt(made, root, id);
+  const all = [a, b, c, "global"].flatMap((it) => stage.group(it).names);
+  const cutOff = (node: string) => {
+    const others = all.filter((it) => it !== node);
+    stage.scene.link([node], others, { cut: true });
+  };
+  const followersOf = (region: string) => {
+    const { names, leader } = stage.group(region);
+    return names.filter((it) => it !== leader!.place.node);
+  };
+  const [first, second] = followersOf(b);
+  cutOff(followersOf(a)[0]!);
+  cutOff(first!);
+  await run(2_000);
+  await call("Auth/AuthEnable");
+  cutOff(second!);
+  await expect(call("Auth/AuthEnable")).rejects.toThrow(`not confirmed by ${b},`);
 });

@@ -41,8 +41,9 @@ export function withDoors(part: Part, hasTls = false): Part {
 export async function storeStage(
   wrap: (part: Part) => Part = withDoors,
   groups: readonly GroupPlan[] = [],
+  shape: Parameters<typeof staged>[1] = {},
 ) {
-  const made = await staged(undefined, { wrap, groups });
+  const made = await staged(undefined, { wrap, groups, ...shape });
   const { stage, done } = made;
   const channel = stage.scene.network.openChannel("operator", stage.group(b).names[0]!);
   const send = <T = IStore>(method: Parameters<typeof channel.admin>[0], request: object) =>

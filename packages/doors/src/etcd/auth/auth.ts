@@ -6,6 +6,7 @@ import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.
 import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { AccountBook, Accounts, Grant, User } from "./accounts.ts";
+import { confirmClosed } from "./confirmation.ts";
 import { type Guard, rootRole } from "./guard.ts";
 import { KnownPasswords } from "./known-passwords.ts";
 import { hashPassword, unmatchableHash } from "./password.ts";
@@ -55,10 +56,11 @@ export class AuthService {
 
   /**
    * Enables authentication with a new key, so that tokens from an earlier period stay invalid. If
-   * it is on already, but guards only the doors, this closes the root.
+   * it is on already, but guards only the doors, this closes the root. Every call waits for the
+   * root's mirrors, so a repeated one confirms an earlier one.
    */
-  enable(_request: object, call: EtcdCall): Promise<object> {
-    return this.#change(call, ({ enabled, closesRoot, users, revision }) => {
+  async enable(_request: object, call: EtcdCall): Promise<object> {
+    const response = await this.#change(call, ({ enabled, closesRoot, users, revision }) => {
       if (enabled && closesRoot === true) return undefined;
       refuseUnguarded(this.#store);
       if (enabled) return { closesRoot: true, revision };
@@ -68,6 +70,8 @@ export class AuthService {
       const secret = randomBytes(32).toString("base64");
       return { enabled: true, closesRoot: true, revision, secret };
     });
+    await confirmClosed(this.#store, call.request.caller);
+    return response;
   }
 
   disable(_request: object, call: EtcdCall): Promise<object> {
