@@ -24,7 +24,7 @@ export interface StoreContent {
   /** In any order, with the root and every parent. */
   readonly nodes: readonly ContentNode[];
   readonly leases: readonly IStoreLease[];
-  /** The store that it comes from. The servers keep it as private as that. */
+  /** The store that it comes from. The servers keep it as private and restricted as that. */
   readonly source?: ContentSource | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface SendingOptions {
   readonly storeId?: string | undefined;
   /** The settings of the store, if it is to be created. */
   readonly create?: Encodable<IStore> | undefined;
-  /** Whether private content may go to an open store, and etcd's authentication may end. */
+  /** Whether private content may go to other clients, and etcd's authentication may end. */
   readonly acceptOpen?: boolean | undefined;
   /** Runs once the servers have begun. Unless it succeeds, a new store is not created. */
   readonly prepare?: (() => Promise<void>) | undefined;
@@ -114,15 +114,18 @@ function beginOf(content: StoreContent, { create }: SendingOptions): Encodable<I
   return { protocol, revision, sequenceGaps, source, create };
 }
 
-/** A node of the previous release ignores the source, and would leave private content open. */
+/** A node of the previous release ignores the source, and would open or spread its content. */
 function refuseUnheeded(
   { source }: StoreContent,
   { knowsSource }: IRestoreStoreResponse,
   { name, create, acceptOpen }: SendingOptions,
 ): void {
-  if (knowsSource || source === undefined || !isPrivate(source) || acceptOpen === true) return;
-  if (create ? isPrivate(create) || create.allowAll === true : source.name === name) return;
-  const message = "the source is private, which this node cannot heed: finish the upgrade first";
+  if (knowsSource || source === undefined || (!create && source.name === name)) return;
+  const isChosen = acceptOpen === true || (create && (isPrivate(create) || create.allowAll));
+  const isRestricted = source.residency !== undefined;
+  if (!isRestricted && (!isPrivate(source) || isChosen === true)) return;
+  const trait = isRestricted ? "has a residency" : "is private";
+  const message = `the source ${trait}, which this node cannot heed: finish the upgrade first`;
   throw new MeridianError("UNSUPPORTED", message);
 }
 

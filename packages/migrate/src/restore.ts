@@ -19,7 +19,6 @@ export {
   StoreRestores,
   visibleStores,
 } from "./restore/stores.ts";
-export { refuseWiderResidency } from "./restore/zones.ts";
 export { refuseOpenedKeys, refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */

@@ -38,6 +38,7 @@ export {
   hasChosenClients,
   sourceMark,
   sourceOf,
+  strictestResidency,
   unmatchedInStore,
 } from "./stores/store-choice.ts";
 export { admitsAll, isPrivate, isTenant, noRole, passedDoorOf } from "./access/tenants.ts";

@@ -34,7 +34,8 @@ test("with TLS, a new store must say who may connect, and a removed one keeps th
 test("a name that can match nothing is refused", async () => {
   const { create, set } = await withTls();
   await create("s", { allow: ["*.example.com", `meridian://shop/${a}/client/web`] });
-  for (const name of ["team-*", "user:ann", "meridian://shop/mars/client/web", " web"]) {
+  const unmatched = ["team-*", "user:ann", "meridian://shop/mars/client/web", " web"];
+  for (const name of [...unmatched, "CN=web", "O=Shop,CN=web", "anyone"]) {
     const refusal = { code: "BAD_ARGUMENTS" };
     await expect(create("t", { allow: [name] })).rejects.toMatchObject(refusal);
     await expect(set("s", { allow: [name] })).rejects.toMatchObject(refusal);
@@ -55,6 +56,30 @@ test("private content makes a new store private, and is refused by an open one",
   expect(treeOf(a).stat("/stores/open/key")).toBeUndefined();
   await done(restore("open", content, { acceptOpen: true }));
   expect(treeOf(a).stat("/stores/open/key")).toBeDefined();
+});
+
+test("private content is refused by a private store that admits other clients", async () => {
+  const { create, set, restore, done, treeOf } = await withTls();
+  await create("vault", { allow: ["web", "api"] });
+  const content = { ...plain, source: sourceOf(treeOf(a).stores.at("/stores/vault")!) };
+  await create("other", { allow: ["web", "batch"] });
+  await expect(done(restore("other", content))).rejects.toThrow(/admits batch.*--accept-open/);
+  await set("other", { allow: ["web"], ownTls: true });
+  await expect(done(restore("other", content))).rejects.toThrow(/another CA.*--accept-open/);
+  expect(treeOf(a).stat("/stores/other/key")).toBeUndefined();
+  await done(restore("other", content, { acceptOpen: true }));
+  await set("other", { allow: ["api", `meridian://shop/${a}/client/web`], ownTls: false });
+  expect(await done(restore("other", content))).toMatchObject({ state: "serving" });
+});
+
+test("a clone of private content that would admit every client needs --allow-all", async () => {
+  const { create, restore, done, treeOf } = await withTls();
+  await create("vault", { allow: ["web"] });
+  const content = { ...plain, source: sourceOf(treeOf(a).stores.at("/stores/vault")!) };
+  const clone = (more: object) => done(restore("clone", content, { create: { home: a, ...more } }));
+  for (const flags of [{ plainText: true }, { noClientCerts: true }])
+    await expect(clone(flags)).rejects.toThrow(/the source is private.*add --allow-all/);
+  expect(await clone({ noClientCerts: true, allowAll: true })).toMatchObject({ allow: [] });
 });
 
 test("content with authentication closes its store, and no other content opens it", async () => {

@@ -7,7 +7,7 @@ import {
   createBackup,
   presentStores,
 } from "@meridian/backup";
-import { refuseWiderResidency, StoreRestores } from "@meridian/migrate/restore";
+import { StoreRestores } from "@meridian/migrate/restore";
 import { expect, test } from "vitest";
 import { memoryStore } from "../zones/backups.ts";
 import { a, b, c } from "../zones/staged.ts";
@@ -164,12 +164,12 @@ test("a backup is refused for a moment that its mirror lacks, and if it is damag
 });
 
 test("a backup that lacks the zone is refused, and so is a wider residency", async () => {
-  const { client, done, moment, end, saved } = await backedUp();
+  const { client, done, moment, end, restore, saved } = await backedUp();
   await done(client.zones.put(root, { residency: [a] }));
   const { atMs, live } = await moment();
   await end();
   await expect(saved(atMs)).rejects.toThrow(`lacks ${root}`);
-  await expect(done(refuseWiderResidency(client, live.store, "/stores/clone"))).rejects.toThrow(
+  await expect(done(restore("clone", live, { create: { home: a } }))).rejects.toThrow(
     "restricted to",
   );
 });

@@ -1,4 +1,5 @@
 import type { Inventory, Meridian, Position } from "@meridian/client";
+import { hasCode } from "@meridian/input";
 import { isWithin, joinPath, shownAt, sourceOf, switchMark } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { lackInWords } from "../lacks.ts";
@@ -33,7 +34,11 @@ export async function contentOfStore(
   const { receipt } = await meridian.exists(joinPath(store.root, switchMark), {
     consistency: "strict",
   });
-  const { nodes, revision } = await readUpTo(meridian, store, receipt.position, options);
+  const { nodes, revision } = await readUpTo(meridian, store, receipt.position, options).catch(
+    (error: unknown) => {
+      throw hasCode(error, "RESIDENCY_DENIED") && store.residency ? restricted(store) : error;
+    },
+  );
   const after = await storeNamed(meridian, name);
   if (nodes.isSwitching || !nodes.hasRoot || after.id !== store.id || after.move !== store.move)
     throw unsettled(store);
@@ -93,6 +98,11 @@ async function readUpTo(
 function lacking(store: KnownStore, lack: Inventory["withheld"][number]): MeridianError {
   if (lack.cause !== "caller") return unsettled(store);
   return new MeridianError("RESIDENCY_DENIED", `cannot read ${lackInWords(lack, store.home)}`);
+}
+
+function restricted(store: KnownStore): MeridianError {
+  const { root: path, home, residency = [] } = store;
+  return lacking(store, { path, home, residency: [...residency], cause: "caller" });
 }
 
 function interrupted({ name, home }: KnownStore): MeridianError {

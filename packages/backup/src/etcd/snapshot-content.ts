@@ -75,7 +75,7 @@ function contentIn(file: BoltReader): Content {
   return { protocol: "etcd", nodes: [...nodes.values()], leases, source, warnings, ...numbers };
 }
 
-/** The private store that the file was saved from, if any. */
+/** The store that the file was saved from, unless etcd has written it. */
 function sourceIn(file: BoltReader): ContentSource | undefined {
   for (const [name, value] of file.bucket("meta"))
     if (name.toString() === sourceMark) return JSON.parse(value.toString()) as ContentSource;

@@ -5,9 +5,7 @@ import {
   lossesOf,
   presentStores,
 } from "@meridian/backup";
-import type { Meridian } from "@meridian/client";
 import { counted, escapeJson } from "@meridian/input";
-import { refuseWiderResidency } from "@meridian/migrate/restore";
 import type { IStore } from "@meridian/wire";
 
 import { withMeridian } from "../data/session.ts";
@@ -56,7 +54,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
     const meant = { name, storeId: target.id, acceptOpen: options.acceptOpen };
     const read = await readSource(meridian, name, present, options);
     const losses = await lossesOf(meridian, target, read);
-    const source = await announce(meridian, read, { root: target.root, losses }, options);
+    const source = announce(read, losses, options);
     if (options.dryRun) {
       await check(meant, source, options);
       const now = await contentOfStore(meridian, name, readingOptions(options));
@@ -82,7 +80,7 @@ export async function create(
   name: string,
   options: CreateOptions & SourceOptions,
 ): Promise<ExitCode> {
-  const { protocol, root = `/stores/${name}`, dryRun } = options;
+  const { protocol, dryRun } = options;
   if (!hasSource(options)) {
     if (dryRun) throw usageError(`--dry-run requires ${sources}`);
     if (protocol === undefined) throw usageError(`--protocol is required without ${sources}`);
@@ -99,7 +97,7 @@ export async function create(
     const read = await readSource(meridian, name, present, options);
     const compaction = read.store && compactionOf(read.store);
     const desired = { ...compaction, ...desiredStore(name, options) };
-    const source = await announce(meridian, read, { root, losses: [] }, options);
+    const source = announce(read, [], options);
     const target = { name, create: desired };
     if (!dryRun) {
       const store = await send(target, source, options);
@@ -118,17 +116,12 @@ function notePrivacy({ name, allow, ownTls }: IStore): void {
   if (text !== "") note(`like its source, store ${name} is private, and ${text}`);
 }
 
-/**
- * Says what the store will lack of its source, and its own `losses`. Only the command knows the
- * source's residency; the servers check everything else.
- */
-async function announce(
-  meridian: Meridian,
+/** Says what the store will lack of its source, and its own `losses`. */
+function announce(
   source: Source,
-  { root, losses }: { readonly root: string; readonly losses: readonly string[] },
+  losses: readonly string[],
   { fromSnapshot }: SourceOptions,
-): Promise<Announced> {
-  if (source.store) await refuseWiderResidency(meridian, source.store, root);
+): Announced {
   const ofSnapshot = fromSnapshot === undefined ? [] : [snapshotAlteration];
   const alterations = [...ofSnapshot, ...alterationsOf(source), ...losses];
   for (const text of [...source.warnings, ...alterations]) note(text);

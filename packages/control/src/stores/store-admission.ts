@@ -7,6 +7,8 @@ import type { DoorsAsked } from "./node-doors.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
 import { refuseExposure, withPrivacyOf } from "./store-privacy.ts";
+import { refuseWiderResidency } from "./store-residency.ts";
+import { readZones } from "./store-views.ts";
 
 const choices = "--allow NAME, --own-tls or --allow-all";
 
@@ -59,6 +61,10 @@ export class StoreAdmission {
     table: readonly StoreRecord[],
   ): Promise<IRestoreBegin> {
     const { source } = begin;
+    if (source !== undefined) {
+      const root = begin.create ? rootOf({ ...begin.create, name }) : named(table, name).root;
+      refuseWiderResidency(await readZones(this.#context), source, root);
+    }
     if (begin.create === undefined) {
       if (source !== undefined && !acceptOpen) refuseExposure(named(table, name), source, table);
       return begin;

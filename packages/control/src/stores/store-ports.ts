@@ -14,6 +14,12 @@ export function choosePort(
   nodes: readonly NodeDoors[],
 ): number {
   const ranges = nodes.flatMap(({ doors }) => (doors?.firstPort ? doors : []));
+  const silent = nodes.filter(({ doors }) => doors === undefined).map(({ node }) => node);
+  if (ranges.length === 0 && silent.length > 0)
+    throw blocked(
+      "no node that responds allows ports for stores: set `doors.ports` in the fleet file, " +
+        `or wait for ${silent.join(", ")}`,
+    );
   if (ranges.length === 0)
     throw blocked("no node allows ports for stores: set `doors.ports` in the fleet file");
   const countAt = (port: number): number => ranges.filter((it) => allows(it, port)).length;

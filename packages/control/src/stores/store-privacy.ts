@@ -7,6 +7,7 @@ import {
   type ContentSource,
   isPrivate,
   joinPath,
+  nameOf,
   type StoreRecord,
   type Tree,
 } from "@meridian/tree";
@@ -17,7 +18,8 @@ import { rootOf } from "./store-creation.ts";
 /**
  * The settings of a new store that gets content. Unless they say who may connect, they take that
  * from a private source. An open source passes its choice on only if it is brought back itself.
- * @throws {MeridianError} BAD_ARGUMENTS if the source was private, but its clients are not known.
+ * @throws {MeridianError} BAD_ARGUMENTS if the source was private, but its clients are not known,
+ * or the new store could not tell them.
  */
 export function withPrivacyOf(
   spec: IStore,
@@ -28,6 +30,10 @@ export function withPrivacyOf(
   const strictest = strictestOf(source, table);
   if (isPrivate(strictest)) {
     const { allow = [], ownTls = false, noClientCerts = false } = strictest;
+    const isUnchecked = spec.plainText || (spec.noClientCerts && allow.length > 0);
+    const flag = spec.plainText ? "--plain-text" : "--client-certs none";
+    if (isUnchecked)
+      throw refused(`the source is private, but ${flag} admits every client: add --allow-all`);
     return {
       ...spec,
       allow: [...allow],
@@ -43,22 +49,39 @@ export function withPrivacyOf(
   );
 }
 
-/** Keeps another store's private content out of an open one. @throws {MeridianError} */
+/** Keeps another store's private content from further clients. @throws {MeridianError} */
 export function refuseExposure(
   target: StoreRecord,
   source: ContentSource,
   table: readonly StoreRecord[],
 ): void {
-  if (source.id === target.id || !admitsAll(target)) return;
+  if (source.id === target.id) return;
   const strictest = strictestOf(source, table);
   const isClosed = isPrivate(strictest) || wasClosedSince(source, table);
   // A store that asks for no certificate is closed only at Meridian's own port.
   if (!isClosed || (isPrivate(target) && strictest.noClientCerts === true)) return;
   const { name } = target;
+  const strangers = strangersIn(target, strictest);
+  if (strangers === undefined) return;
   throw blocked(
-    `the source is private, but store ${name} admits every client: run ` +
-      `\`meridian store set ${name} --allow NAME\` first, or ${acceptOpen(name)}`,
+    `the source is private, but store ${name} admits ${strangers}: give it the source's ` +
+      `clients with \`meridian store set ${name}\` first, or ${acceptOpen(name)}`,
   );
+}
+
+/** Describes the clients of a store that a source is not known to admit, or returns undefined. */
+function strangersIn(target: StoreRecord, source: ContentSource): string | undefined {
+  if (admitsAll(target)) return "every client";
+  if (!isPrivate(source)) return "clients that the deleted source may have refused";
+  // A store's own CA is in the files for its name.
+  const authorityOf = ({ ownTls, name }: ContentSource): string => (ownTls === true ? name : "");
+  if (authorityOf(target) !== authorityOf(source)) return "the certificates of another CA";
+  const { allow: known = [] } = source;
+  if (known.length === 0) return undefined;
+  if (target.allow === undefined) return "every certificate of its CA";
+  const isKnown = (name: string): boolean =>
+    known.includes(name) || (name.startsWith("meridian://") && known.includes(nameOf(name)));
+  return target.allow.filter((it) => !isKnown(it)).join(", ") || undefined;
 }
 
 /** Where a part of a store's next content begins. */

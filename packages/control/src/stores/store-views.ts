@@ -9,7 +9,7 @@ import {
   storesPath,
 } from "@meridian/tree";
 import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
-import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
+import { parseZones, quotasPath, zonesPath, type ZoneTable } from "@meridian/zones";
 import { PlatformReports } from "../health/store-health.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { faultAt, homesWithoutPort, type NodeDoors } from "./node-doors.ts";
@@ -26,6 +26,11 @@ export async function readStores(
   return await readTable(context, storesPath, parseStores);
 }
 
+/** The present table of zones. This node's own may lack the latest change. */
+export async function readZones(context: PlatformContext): Promise<ZoneTable> {
+  return (await readTable(context, zonesPath, parseZones)).table;
+}
+
 /** Describes stores with their homes, quotas, figures, doors and health. */
 export async function viewsOf(
   context: PlatformContext,
@@ -33,8 +38,8 @@ export async function viewsOf(
   asking: Promise<readonly NodeDoors[]>,
   isForTenant: boolean,
 ): Promise<readonly Encodable<IStore>[]> {
-  const [{ table: zones }, { table: quotas }] = await Promise.all([
-    readTable(context, zonesPath, parseZones),
+  const [zones, { table: quotas }] = await Promise.all([
+    readZones(context),
     readTable(context, quotasPath, parseQuotas),
   ]);
   const homeOf = (root: string): string => zones.ownership(root).cluster ?? "";

@@ -11,7 +11,6 @@ import { hasCode, InputError, OperatorError } from "@meridian/input";
 import { isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
 import type { Unrestored } from "./table.ts";
 import { homeToName, restoreStoreZone } from "./store-zone.ts";
-import { refuseWiderResidency } from "./zones.ts";
 
 /** What `backup restore` did to one store. */
 export interface RestoredStore {
@@ -135,7 +134,7 @@ export class StoreRestores {
   ): Promise<RestoredStore> {
     const { alterationsOf, contentOfStore, differenceOf, lossesOf, presentStores } =
       await import("@meridian/backup");
-    const { name, root } = saved;
+    const { name } = saved;
     const present = (await presentStores(meridian)).find((it) => it.name === name);
     refuseRemoved(present);
     const margins = present && isSameStore(saved, present) ? 0 : options.margins;
@@ -151,7 +150,6 @@ export class StoreRestores {
       if (isNothing(difference)) return { ...told, outcome: "unchanged" };
       throw anotherStore(name);
     }
-    await refuseWiderResidency(meridian, saved, present?.root ?? root);
     // A switch would end the store's sessions and watches for nothing.
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
     const losses = present ? await lossesOf(meridian, present, content) : [];

@@ -1,4 +1,4 @@
-import type { KnownStore, NodeRecord, RestoreResult } from "@meridian/backup";
+import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
 import {
   globalCluster,
@@ -84,27 +84,6 @@ export async function restoreZones(
     refused: [...result.refused, ...withheld.values(), ...refused],
     unrestored: [...result.unrestored, ...unrestored],
   };
-}
-
-/** @throws {MeridianError} RESIDENCY_DENIED if `root` is less restricted than a store was. */
-export async function refuseWiderResidency(
-  meridian: Meridian,
-  { name, residency }: KnownStore,
-  root: string,
-): Promise<void> {
-  if (residency === undefined) return;
-  const { text } = await meridian.get(zonesPath, { consistency: "strict" });
-  if (
-    tableOf(text)
-      .ownership(root)
-      .residency?.every((it) => residency.includes(it))
-  )
-    return;
-  const remedy = `give ${root} that residency first, with \`meridian zone put\``;
-  throw new MeridianError(
-    "RESIDENCY_DENIED",
-    `the data of store ${name} is restricted to ${residency.join(",")}: ${remedy}`,
-  );
 }
 
 async function blankRoots(

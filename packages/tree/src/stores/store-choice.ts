@@ -1,4 +1,4 @@
-import { unmatchedPath } from "@meridian/zones";
+import { prefixesBelow, quote, unmatchedPath, type ZoneTable } from "@meridian/zones";
 import { type IdentityScope, unmatchedIdentity } from "../access/names.ts";
 import { type Admission, isPrivate } from "../access/tenants.ts";
 import type { StoreRecord } from "./store-record.ts";
@@ -13,15 +13,35 @@ export interface AdmissionChoice extends Admission {
 /** The store that some content comes from, as `StoreSource` of the admin API describes it. */
 export interface ContentSource extends Pick<StoreRecord, "id" | "name" | "root">, Admission {
   readonly atMs?: number | undefined;
+  /** The regions that could hold its data. If absent or empty, all could. */
+  readonly residency?: Residency;
 }
+
+type Residency = readonly string[] | undefined;
 
 /** The key in the bucket `meta` of an etcd snapshot that has the `ContentSource`, as JSON. */
 export const sourceMark = "meridianSource";
 
 /** What content carries of its store. */
-export function sourceOf(store: StoreRecord, atMs?: number): ContentSource {
-  const { id, name, root, allow, ownTls, noClientCerts } = store;
-  return { id, name, root, allow, ownTls, noClientCerts, atMs: atMs && Math.floor(atMs) };
+export function sourceOf(store: ContentSource, atMs?: number): ContentSource {
+  const { id, name, root, allow, ownTls, noClientCerts, residency } = store;
+  const moment = atMs && Math.floor(atMs);
+  return { id, name, root, allow, ownTls, noClientCerts, residency, atMs: moment };
+}
+
+/**
+ * The regions that may hold all data at and below a root, or undefined if all may. `saved` is the
+ * residency that the data had earlier. It prevails if the two have no region in common.
+ */
+export function strictestResidency(zones: ZoneTable, root: string, saved?: Residency): Residency {
+  const prefixes = zones.zones.map(({ prefix }) => prefix);
+  let strictest = saved?.length === 0 ? undefined : saved;
+  for (const path of [root, ...prefixesBelow(root, prefixes)]) {
+    const { residency } = zones.ownership(path);
+    const common = residency?.filter((it) => strictest?.includes(it) ?? true) ?? [];
+    if (common.length > 0) strictest = common;
+  }
+  return strictest;
 }
 
 /** Whether the settings of a new store say who may connect. With TLS, they must. */
@@ -43,6 +63,15 @@ export function unmatchedInStore(
     ...(!ownTls && platform),
   } as const;
   // The common name of a wildcard certificate begins so.
-  const faults = allow.map((name) => unmatchedIdentity(name.replace(/^\*\./, ""), scope));
+  const faults = allow.map(
+    (name) => misspeltName(name) ?? unmatchedIdentity(name.replace(/^\*\./, ""), scope),
+  );
   return faults.find(Boolean) ?? (root ? unmatchedPath(root, { templates: false }) : undefined);
+}
+
+/** Describes a spelling of access rules or ACLs, which would count as a common name. */
+function misspeltName(name: string): string | undefined {
+  if (name === "anyone") return `"anyone" is no keyword here: use --allow-all, or allowAll`;
+  if (!/^(?:CN|OU?|C|L|ST|DC|UID)\s*=/i.test(name)) return undefined;
+  return `${quote(name)} matches no caller: give only the common name, such as web for CN=web`;
 }

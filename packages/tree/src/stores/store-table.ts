@@ -112,7 +112,10 @@ function faultOfFields(store: StoreDraft): string | undefined {
 /** Describes which settings on who may connect do not go together. */
 function faultOfTls({ allow, ownTls, noClientCerts, plainText }: StoreDraft): string | undefined {
   if (noClientCerts === true && allow !== undefined)
-    return "a store that admits clients without certificates cannot allow only some certificates";
+    return (
+      "a store that admits clients without certificates cannot allow only some certificates: " +
+      "use --allow-all or --client-certs required"
+    );
   if (plainText !== true) return undefined;
   const [flag, opposite] =
     (allow && ["--allow", "--allow-all"]) ||

@@ -7505,8 +7505,8 @@ export interface IRestoreStoreRequest {
    */
   readonly storeId: string;
   /**
-   * Lets an open store take private content, and lets content turn etcd's authentication off. Set
-   * it in every step.
+   * Lets a store with other clients take private content, and lets content turn etcd's
+   * authentication off. Set it in every step.
    */
   readonly acceptOpen: boolean;
 }
@@ -7639,7 +7639,10 @@ export interface IRestoreBegin {
   readonly create: IStore | undefined;
   /** How many margins to add to ZooKeeper's sequence counters, which the source may have advanced. */
   readonly sequenceGaps: number;
-  /** The store that the content comes from, if any. Private content is refused by an open store. */
+  /**
+   * The store that the content comes from, if any. Private content is refused by a store that
+   * admits other clients, and restricted content by a root with a wider residency.
+   */
   readonly source: IStoreSource | undefined;
 }
 /** Codec of RestoreBegin. */
@@ -7724,6 +7727,8 @@ export interface IStoreSource {
   readonly noClientCerts: boolean;
   /** The moment, in Unix milliseconds, or 0 if it is the present or not known. */
   readonly atMs: number;
+  /** The regions that could hold its data. If empty, all could. */
+  readonly residency: readonly string[];
 }
 /** Codec of StoreSource. */
 export const StoreSource: Codec<IStoreSource> = codec(
@@ -7755,6 +7760,10 @@ export function writeStoreSource(m: Encodable<IStoreSource>, w: Writer): void {
   if (m.atMs !== undefined && m.atMs !== 0) {
     w.uint64(56, m.atMs);
   }
+  if (m.residency !== undefined)
+    for (const item of m.residency) {
+      w.string(66, item);
+    }
 }
 
 export function readStoreSource(r: Reader): IStoreSource {
@@ -7765,6 +7774,7 @@ export function readStoreSource(r: Reader): IStoreSource {
   let ownTlsValue = false;
   let noClientCertsValue = false;
   let atMsValue = 0;
+  const residencyValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7789,6 +7799,9 @@ export function readStoreSource(r: Reader): IStoreSource {
       case 56:
         atMsValue = readUint64(r);
         break;
+      case 66:
+        residencyValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7801,6 +7814,7 @@ export function readStoreSource(r: Reader): IStoreSource {
     ownTls: ownTlsValue,
     noClientCerts: noClientCertsValue,
     atMs: atMsValue,
+    residency: residencyValue,
   };
 }
 

@@ -1012,6 +1012,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ownTls: { type: "bool", id: 5, protoName: "own_tls" },
                 noClientCerts: { type: "bool", id: 6, protoName: "no_client_certs" },
                 atMs: { type: "uint64", id: 7, protoName: "at_ms" },
+                residency: { rule: "repeated", type: "string", id: 8 },
               },
             },
             RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },

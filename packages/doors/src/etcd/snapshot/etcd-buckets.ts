@@ -16,7 +16,7 @@ export interface StoreState {
   readonly keys: readonly SavedKey[];
   readonly leases: readonly { readonly id: bigint; readonly ttlSeconds: number }[];
   readonly accounts: Accounts;
-  /** Set for a private store, so that the content stays private. etcd ignores it. */
+  /** Keeps the content private and within its residency. etcd ignores it. */
   readonly source?: ContentSource | undefined;
 }
 

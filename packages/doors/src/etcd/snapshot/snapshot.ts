@@ -1,5 +1,12 @@
 import { createHash } from "node:crypto";
-import { isPrivate, isWithin, sourceOf, type StoredValue, type Value } from "@meridian/tree";
+import {
+  type ContentSource,
+  isWithin,
+  sourceOf,
+  strictestResidency,
+  type StoredValue,
+  type Value,
+} from "@meridian/tree";
 import { leaseOf } from "@meridian/serving";
 import type { Holding } from "@meridian/transport";
 import type { AccountBook } from "../auth/accounts.ts";
@@ -93,9 +100,15 @@ export class Snapshots {
     // A page that was read twice, or by another node, would give keys the wrong values.
     if (values.length !== keys.length) throw refusal("timeout");
     keepOnly(caller, []);
-    const record = store.tree.stores.at(store.root);
-    const source = record && isPrivate(record) ? sourceOf(record) : undefined;
-    return { revision, keys, leases, accounts, source };
+    return { revision, keys, leases, accounts, source: this.#source() };
+  }
+
+  /** An open store is named too, since it may be private or restricted when the file is read. */
+  #source(): ContentSource {
+    const { tree, root } = this.#store;
+    // A configured door has no record, and its root is the id of no store.
+    const record = tree.stores.at(root) ?? { id: root, name: "", root };
+    return sourceOf({ ...record, residency: strictestResidency(tree.holding.zones, root) });
   }
 
   /** The store's leases. A session of another kind that owns keys becomes a lease too. */
