@@ -9,7 +9,7 @@ export type {
   PartResult,
 } from "./agent/world.ts";
 export { deleteBackup } from "./archive/deletion.ts";
-export type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
+export type { Lack, Manifest, NodeRecord, Surroundings } from "./archive/format.ts";
 export {
   beginsMs,
   type Damage,
@@ -61,6 +61,7 @@ export {
   type RestoreResult,
   type RestoringClient,
 } from "./restore.ts";
+export { readSurroundings, savedSurroundings, surrounds } from "./surroundings.ts";
 export { findLocations } from "./store/locations.ts";
 export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";

@@ -4,7 +4,7 @@ import { nullData } from "@meridian/merge";
 import { zonesPath } from "@meridian/tree";
 import { Loss, MeridianError } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
-import type { Lack, Manifest, NodeRecord, Transaction } from "./archive/format.ts";
+import type { Lack, Manifest, NodeRecord, Surroundings, Transaction } from "./archive/format.ts";
 import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
 import { joinedLacks, splitLacks } from "./lacks.ts";
 import type { BackupStore } from "./store/store.ts";
@@ -18,6 +18,8 @@ export interface RecordingOptions extends WriterOptions {
   readonly cluster?: string | undefined;
   /** Finds the stores in a subtree, for `Manifest.stores`. */
   readonly findStores?: (() => Promise<Manifest["stores"]>) | undefined;
+  /** Reads what protects a subtree, for `Manifest.surroundings`. */
+  readonly findSurroundings?: ((earlier?: Surroundings) => Promise<Surroundings>) | undefined;
   /** Stops the recording. Changes received so far are kept. */
   readonly signal?: AbortSignal;
   /** Fails the recording with DEADLINE once the cluster is silent for this long. */
@@ -80,6 +82,8 @@ export class Recording {
   #latestMs = 0;
   #table: NodeRecord | undefined;
   #stores: Manifest["stores"];
+  /** Whether a transaction has arrived since the surroundings were read. */
+  #hasChanged = false;
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
     const { path, cluster, signal } = options;
@@ -198,9 +202,25 @@ export class Recording {
   }
 
   async #flush(): Promise<void> {
+    if (this.#hasChanged && !this.#isWaiting) await this.#surroundAgain();
     await this.#writer.flush();
     this.#flushedMs = this.#options.nowMs();
     this.#options.onProgress?.(this.manifest);
+  }
+
+  async #surround(): Promise<void> {
+    const present = await this.#options.findSurroundings?.(this.manifest.surroundings?.at(-1));
+    if (present !== undefined) this.#writer.surround(present);
+    this.#hasChanged = false;
+  }
+
+  /** The changes are saved even if the platform has just failed. The next flush asks again. */
+  async #surroundAgain(): Promise<void> {
+    try {
+      await this.#surround();
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+    }
   }
 
   async #takeInventories(): Promise<void> {
@@ -268,6 +288,7 @@ export class Recording {
         if (this.#hasBegun) throw new BehindError();
         this.#hasBegun = true;
         if (this.#options.findStores) this.#stores = await this.#options.findStores();
+        if (this.#options.findSurroundings) await this.#surround();
         return;
       case "snapshot-part":
         this.#lastMs = this.#snapshotMs ?? nowMs;
@@ -280,6 +301,7 @@ export class Recording {
         const { cluster, incarnation, index } = event.position;
         const place = { position: `${cluster}@${index}`, incarnation };
         this.#lastMs = event.timeMs;
+        this.#hasChanged = this.#options.findSurroundings !== undefined;
         const nodes = event.changes.map(recordOf);
         return this.#add({ timeMs: event.timeMs, ...place, nodes });
       }

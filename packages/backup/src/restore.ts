@@ -1,7 +1,9 @@
-import type { CreateOptions, Meridian } from "@meridian/client";
+import type { CreateOptions, Meridian, Stat } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 import { nullData } from "@meridian/merge";
 import {
+  isAccountsPath,
+  isWithin,
   parentOf,
   permission,
   permits,
@@ -20,6 +22,8 @@ export type RestoringClient = NumberingClient & Pick<Meridian, "create" | "get" 
 export interface RestoredNode extends NodeRecord {
   /** The list that the caller sets afterwards, if the node's list has never been changed. */
   readonly laterAccess?: NodeRecord["access"];
+  /** The list that a new node has until then. */
+  readonly interimAccess?: NodeRecord["access"];
   /** The number at which a new node begins to count. With it, the caller sees to the counter. */
   readonly sequenceStart?: number | undefined;
 }
@@ -55,7 +59,10 @@ export async function restoreNodes(
 ): Promise<RestoreResult> {
   const counts = { created: 0, changed: 0, unchanged: 0, skipped: 0 };
   const refused: { path: string; reason: string }[] = [];
+  /** The roots whose etcd users were refused, so that their keys would be open. */
+  const unguarded: string[] = [];
   const restore = async (node: RestoredNode): Promise<void> => {
+    if (unguarded.some((root) => isWithin(node.path, root))) return;
     try {
       // The running platform keeps its servers' records, such as its identity and regions.
       const { writer = "operators" } = recordAt(node.path) ?? {};
@@ -64,13 +71,20 @@ export async function restoreNodes(
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };
       if (fatal.includes(code) || refused.length >= refusedMax) throw error;
-      refused.push({ path: node.path, reason: message });
+      const isUsers = isAccountsPath(node.path);
+      if (isUsers) unguarded.push(parentOf(node.path));
+      refused.push({
+        path: node.path,
+        reason: message + (isUsers ? "; skipped its keys too" : ""),
+      });
     }
   };
   let done = 0;
   const counted = new Set<string>();
   for (const level of byDepth(nodes)) {
-    const queue = level.values();
+    // etcd's authentication closes a root before its first key is back.
+    for (const node of level.filter(({ path }) => isAccountsPath(path))) await restore(node);
+    const queue = level.filter(({ path }) => !isAccountsPath(path)).values();
     const worker = async (): Promise<void> => {
       for (const node of queue) {
         await restore(node);
@@ -93,7 +107,7 @@ async function put(
   node: RestoredNode,
   gaps: number,
 ): Promise<"created" | "changed" | "unchanged"> {
-  const { path, data = "", null: isNull, container, ttlMs, access } = node;
+  const { path, data = "", null: isNull, container, ttlMs, access = node.interimAccess } = node;
   const bytes = isNull === true ? nullData : Buffer.from(data, "base64");
   try {
     const kind = container === true ? { mode: "container" as const } : {};
@@ -122,12 +136,14 @@ async function reset(
   const { path, container } = node;
   // Restoring an older deny list would reinstate certificates revoked after the backup.
   if (path === revocationsPath) return "unchanged";
-  const now = await meridian.get(path);
+  const now = await meridian.get(path).catch((error: unknown) => {
+    if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+    return undefined;
+  });
+  if (now === undefined) return await resetUnread(meridian, node, bytes);
   const isSameKind = (now.data === nullData) === (bytes === nullData);
   if (isSameKind && Buffer.compare(now.data, bytes) === 0) return "unchanged";
-  if (now.stat.ephemeralOwner !== 0) {
-    throw new Error("a session or a lease owns this znode now: restore it when that has ended");
-  }
+  refuseOwned(now.stat);
   const missing = node.access ?? (now.stat.aversion === 0 ? undefined : node.laterAccess);
   // This client counts as anyone, and has just read the node.
   if (!permits(missing, permission.read, [])) {
@@ -138,6 +154,29 @@ async function reset(
   if (isParent && now.stat.czxid !== exactOf(node).stat?.czxid) return "unchanged";
   await meridian.set(path, bytes);
   return "changed";
+}
+
+/** Like `reset`, for a node whose ACL hides its data. An ACL does not hide the Stat. */
+async function resetUnread(
+  meridian: RestoringClient,
+  node: RestoredNode,
+  bytes: Uint8Array,
+): Promise<"changed" | "unchanged"> {
+  const { stat } = await meridian.exists(node.path);
+  const saved = exactOf(node).stat;
+  if (stat === undefined) throw new Error("it was deleted meanwhile: restore it again");
+  const fields = ["ctimeMs", "mtimeMs", "version"] as const;
+  const isUntouched = fields.every((it) => stat[it] === (saved?.[it] ?? 0));
+  if (stat.dataLength === bytes.byteLength && (isUntouched || stat.dataLength === 0))
+    return "unchanged";
+  refuseOwned(stat);
+  await meridian.set(node.path, bytes);
+  return "changed";
+}
+
+function refuseOwned({ ephemeralOwner }: Stat): void {
+  if (ephemeralOwner === 0) return;
+  throw new Error("a session or a lease owns this znode now: restore it when that has ended");
 }
 
 /** Whether a node was an etcd key with an empty value, and this client may write it. */

@@ -1,18 +1,10 @@
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceNode } from "@meridian/connectors";
-import { hasCode } from "@meridian/input";
-import {
-  accountsName,
-  admitsAll,
-  authenticationIn,
-  isWithin,
-  joinPath,
-  permission,
-  permits,
-} from "@meridian/tree";
+import { admitsAll, isWithin, permission, permits } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { named } from "./omissions.ts";
+import { authenticationAt } from "./restore/authentication.ts";
 import { visibleStores } from "./restore/stores.ts";
 
 /** The target of a copy, and whether it may admit every client. */
@@ -57,25 +49,12 @@ export async function refuseOpenTarget(
   if (protection === undefined || acceptOpen === true) return;
   const store = (await visibleStores(meridian))?.find(({ root }) => isWithin(to, root));
   if (store !== undefined && !admitsAll(store)) return;
-  const hasUsers = await hasAuthenticationAt(meridian, store?.root ?? to);
-  if (hasUsers === true) return;
-  const state = hasUsers === false ? "would be open" : "may be open (you may not read its users)";
+  const guarded = await authenticationAt(meridian, store?.root ?? to);
+  if (guarded === "root") return;
+  const state = guarded === "hidden" ? "may be open (you may not read its users)" : "would be open";
   throw new MigrationError(
     "CONFLICT",
     `${protection}; ${to} ${state}: copy to a private store, ` +
       "run `etcdctl auth enable` at its etcd door first, or add --accept-open",
   );
-}
-
-/** Whether etcd's authentication closes a root; undefined if the caller may not know. */
-async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
-  try {
-    const { data } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
-    return authenticationIn(data) === "root";
-  } catch (error) {
-    // An eventual zone has neither strict reads nor an etcd door.
-    if (hasCode(error, "NO_NODE") || hasCode(error, "UNSUPPORTED")) return false;
-    if (hasCode(error, "PERMISSION_DENIED")) return undefined;
-    throw error;
-  }
 }

@@ -109,7 +109,8 @@ export async function refuseOpenedKeys(meridian: Meridian, part: RestoredPart): 
   const others = where === path ? "" : ", and restore the paths beside it with --path";
   throw new InputError(
     `${where} was in the private store ${closed.name}, and would be open to other callers now: ` +
-      `bring the store back with \`meridian store create NAME --from LOCATION\`${others}`,
+      `bring the store back with \`meridian store create NAME --from LOCATION\`${others}, ` +
+      "or add --accept-open",
   );
 }
 

@@ -32,7 +32,12 @@ export { tokensPath } from "./access/issued-tokens.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
 export { limitsStores, refuseManager, StoreGuard } from "./access/store-guard.ts";
-export { authenticationIn, closingRoot, withoutTokenKey } from "./access/etcd-roots.ts";
+export {
+  type Authentication,
+  authenticationIn,
+  closingRoot,
+  withoutTokenKey,
+} from "./access/etcd-roots.ts";
 export {
   type ContentSource,
   hasChosenClients,

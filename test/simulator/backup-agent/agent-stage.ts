@@ -5,6 +5,7 @@ import {
   momentsOf,
   readBackups,
   runAgent,
+  readSurroundings,
 } from "@meridian/backup";
 import { ClientProcess } from "../platform/client-process.ts";
 import { memoryStore } from "../zones/backups.ts";
@@ -80,6 +81,7 @@ export async function agentStage() {
         return process.client;
       },
       locate: (cluster) => Promise.resolve(diskOf(cluster).store),
+      surroundingsOf: readSurroundings,
       storesBelow: () => Promise.resolve([]),
       note: (text) => void notes.push(text),
     };

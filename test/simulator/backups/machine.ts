@@ -50,6 +50,8 @@ export class Machine {
         return process.client;
       },
       locate: (cluster) => Promise.resolve(this.open(locate(cluster))),
+      surroundingsOf: (_, path) =>
+        Promise.resolve({ path, zones: [], hasRules: false, authentication: {}, ancestors: [] }),
       storesBelow: async (client, path) =>
         (await presentStores(client, "eventual")).filter(({ root }) => isWithin(root, path)),
       note: (text) => world.tell(`${this.name}: ${text}`),

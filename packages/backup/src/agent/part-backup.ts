@@ -50,6 +50,7 @@ export async function backUpPart(
     ...originOf(fleet, region, cluster, follow),
     homes: path === "/" ? undefined : fleet.zones && homesOf(fleet.zones),
     findStores: path === "/" ? undefined : () => world.storesBelow(client, path),
+    findSurroundings: path === "/" ? undefined : (it) => world.surroundingsOf(client, path, it),
     nowMs: steadyClock(world),
     random: () => world.runtime.random(),
     onProgress: (made) => {

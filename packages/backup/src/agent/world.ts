@@ -1,6 +1,6 @@
 import type { StatusChannel } from "@meridian/admin";
 import type { Meridian, Runtime } from "@meridian/client";
-import type { Lack, Manifest } from "../archive/format.ts";
+import type { Lack, Manifest, Surroundings } from "../archive/format.ts";
 import type { BackupStore } from "../store/store.ts";
 
 /** Everything outside itself that a backup uses. A simulator passes its own. */
@@ -20,6 +20,8 @@ export interface BackupWorld {
   locate(cluster: string | undefined): Promise<BackupStore>;
   /** Finds the stores in a subtree, for `Manifest.stores`. */
   storesBelow(client: Meridian, path: string): Promise<Manifest["stores"]>;
+  /** See `readSurroundings`. */
+  surroundingsOf(client: Meridian, path: string, earlier?: Surroundings): Promise<Surroundings>;
   /** Tells the operator. */
   readonly note: (text: string) => void;
 }

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 
 import type { AccessEntry, Inventory } from "@meridian/client";
+import type { Authentication, Zone } from "@meridian/tree";
 import type { KnownStore } from "../content/known-stores.ts";
 
 /** The state of one node after a change. */
@@ -87,6 +88,31 @@ export interface Layout {
   readonly lastTableMs?: number;
 }
 
+/** What protects a subtree, apart from the ACLs of its own znodes. */
+export interface Surroundings {
+  /** The root of the subtree. */
+  readonly path: string;
+  /** The zones that decide its residency. Empty if none of them has one. */
+  readonly zones: readonly Zone[];
+  /** Whether the platform had access rules. */
+  readonly hasRules: boolean;
+  /** The store that it is a part of. */
+  readonly store?: KnownStore | undefined;
+  /** The roots with etcd's authentication, and what it guards. */
+  readonly authentication: Readonly<Record<string, Authentication>>;
+  /** Its ancestors that have an ACL, or may have one. */
+  readonly ancestors: readonly Ancestor[];
+  /** When a continuous backup found them changed. Absent if it has not. */
+  readonly untilMs?: number;
+}
+
+/** A znode above a subtree. */
+export interface Ancestor {
+  readonly path: string;
+  /** Its ACL. Absent if the backup could not read it. */
+  readonly access?: readonly AccessEntry[];
+}
+
 /** The history in which a cluster runs, and its commit index. */
 interface RunningCluster {
   readonly incarnation: number;
@@ -153,6 +179,8 @@ export interface Manifest {
   readonly followed?: Readonly<Record<string, number>>;
   /** For the backup of a subtree, which has no tables: the stores in it when it began. */
   readonly stores?: readonly KnownStore[];
+  /** For the backup of a subtree: what protected it, oldest first. Absent in old backups. */
+  readonly surroundings?: readonly Surroundings[];
   /** For the backup of a subtree: the homes of the zones, by prefix, when the command began. */
   readonly homes?: Layout["zones"] | undefined;
   /** For the backup of a subtree: by root, when each of those zones and stores last changed. */

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from "node:util";
+
 import type { Inventory, Position } from "@meridian/client";
 import { Survey } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
@@ -7,6 +9,7 @@ import {
   type Lack,
   type Manifest,
   type Segment,
+  type Surroundings,
   type Transaction,
 } from "./format.ts";
 import { LastChanges } from "./last-changes.ts";
@@ -148,6 +151,18 @@ export class BackupWriter {
   coverIndex(cluster: string, index: number): void {
     const savedIndexes = raised(this.#coverage.savedIndexes ?? {}, cluster, index);
     this.#coverage = { ...this.#coverage, savedIndexes };
+  }
+
+  /** Records what protects a subtree now. What protected it before stays, for earlier moments. */
+  surround(present: Surroundings): void {
+    const { surroundings: known = [] } = this.#manifest;
+    const last = known.at(-1);
+    if (isDeepStrictEqual(last, present)) return;
+    const ended = last === undefined ? [] : [{ ...last, untilMs: this.#nowMs() }];
+    this.#manifest = {
+      ...this.#manifest,
+      surroundings: [...known.slice(0, -1), ...ended, present],
+    };
   }
 
   /** Records omitted zones. They are written to the manifest before any later change. */

@@ -8,20 +8,24 @@ import {
   type Moment,
   momentsOf,
   planRestore,
+  savedSurroundings,
   type Share,
   stateAt,
   subtreeOf,
+  surrounds,
 } from "@meridian/backup";
 import {
-  refuseOpenedKeys,
+  refuseOpening,
   refuseProtectedTarget,
   restoreBackup,
   type RestoredStore,
   StoreRestores,
   visibleStores,
 } from "@meridian/migrate/restore";
+import type { Meridian } from "@meridian/client";
 import { counted } from "@meridian/input";
 import {
+  accessPath,
   isWithin,
   joinPath,
   type StoreRecord,
@@ -30,6 +34,7 @@ import {
   zonesPath,
 } from "@meridian/tree";
 
+import { awaitWithdrawal, tellUnconfirmed } from "../access/withdrawal.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -49,6 +54,7 @@ export interface RestoreChoice extends DataOptions {
   readonly at?: string;
   readonly path?: string;
   readonly partial?: true;
+  readonly acceptOpen?: true;
   readonly yes?: true;
 }
 
@@ -72,7 +78,11 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     const chosen = parts.flatMap((it) => it.chosen);
     // These are plain writes. The servers judge the restore of a whole store.
     await refuseProtectedTarget(meridian, { znodes: chosen.map((node) => node.path) });
-    for (const { part } of parts) await refuseOpenedKeys(meridian, part);
+    if (!choice.acceptOpen)
+      await refuseOpening(
+        meridian,
+        parts.map(({ part }) => part),
+      );
     const lacks = parts.flatMap((it) => it.lacks);
     const hasStores = parts.some(({ stores }) => !stores.isEmpty);
     if (chosen.length <= 1 && !hasStores) refuseFormerStore(backups, path);
@@ -85,14 +95,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       choice,
     );
     const margins = await countRestore(sources);
-    const table = chosen.find((node) => node.path === zonesPath) ?? parts[0]?.table;
-    const onProgress = (done: number): void => note(`${done} of ${chosen.length} znodes`);
-    const plain = await restoreBackup(
-      meridian,
-      { nodes: chosen, table, path },
-      onProgress,
-      margins,
-    );
+    const plain = await writePlain(meridian, parts, choice, margins);
     plain.kept.forEach(noteKept);
     const whole = [];
     const ways = { send, retire: (store: StoreRecord) => retire(store, choice) };
@@ -118,6 +121,41 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     const isAll = isSound && refused.length + lacks.length + unread.length + unmerged === 0;
     return isAll ? exitCodes.ok : exitCodes.partial;
   });
+}
+
+/** Writes the znodes that belong to no whole store. */
+function writePlain(
+  meridian: Meridian,
+  parts: readonly Awaited<ReturnType<typeof load>>[],
+  choice: RestoreChoice,
+  margins: number,
+): ReturnType<typeof restoreBackup> {
+  const { path = "/", acceptOpen } = choice;
+  const nodes = parts.flatMap((it) => it.chosen);
+  const table = nodes.find((node) => node.path === zonesPath) ?? parts[0]?.table;
+  const surroundings = parts.flatMap(({ part }) => part.surroundings);
+  return restoreBackup(
+    meridian,
+    {
+      nodes,
+      table,
+      path,
+      surroundings,
+      acceptOpen,
+      awaitRules: () => awaitRules(meridian, choice),
+    },
+    (done) => note(`${done} of ${nodes.length} znodes`),
+    margins,
+  );
+}
+
+/** A region that lacks the restored rules would serve its data to every caller. */
+async function awaitRules(meridian: Meridian, choice: RestoreChoice): Promise<void> {
+  if (tellUnconfirmed(await awaitWithdrawal(meridian, accessPath, choice)) === exitCodes.ok) return;
+  const message =
+    "the access rules are restored, but no data: repeat the command once all regions have " +
+    "them, or add --accept-open";
+  throw new CommandError(exitCodes.partial, "INCOMPLETE", message);
 }
 
 /** A backup that has been read, and the zones that are restored from it. */
@@ -162,7 +200,9 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
   const around = saved.find(({ root }) => root !== path && isWithin(path, root));
   const mark = around && joinPath(around.root, switchMark);
   const isWanted = (it: string): boolean =>
-    it === zonesPath || it === mark || (isWithin(it, path) && has(it) && !stores.claims(it));
+    isWithin(it, path) && it !== zonesPath
+      ? has(it) && !stores.claims(it)
+      : it === zonesPath || it === mark || surrounds(it, path);
   const { nodes, atMs } = await stateAt(store, manifest, moment, isWanted);
   if (around && nodes.has(mark ?? ""))
     throw usageError(
@@ -181,6 +221,8 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
     path: isWithin(path, manifest.path) ? path : manifest.path,
     atMs,
     stores: backup.stores,
+    nodes: chosen,
+    surroundings: savedSurroundings(manifest, path, { nodes, atMs }),
     writesBelow: (root: string): boolean =>
       stores.hasMet(root) || chosen.some((it) => it.path !== root && isWithin(it.path, root)),
   };

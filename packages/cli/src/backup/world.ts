@@ -1,4 +1,10 @@
-import { type BackupStore, type BackupWorld, type Manifest, mountedStore } from "@meridian/backup";
+import {
+  type BackupStore,
+  type BackupWorld,
+  type Manifest,
+  mountedStore,
+  readSurroundings,
+} from "@meridian/backup";
 import { type Meridian, systemRuntime } from "@meridian/client";
 import { InputError, makeDirectory } from "@meridian/input";
 import type { ClientTls } from "@meridian/transport";
@@ -37,6 +43,7 @@ export async function worldOf(choice: CreateChoice): Promise<BackupWorld> {
     },
     locate: (cluster) => locate(choice, cluster),
     storesBelow,
+    surroundingsOf: readSurroundings,
     note,
   };
 }

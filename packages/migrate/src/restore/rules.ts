@@ -12,6 +12,7 @@ import {
   regionsPath,
   revocationsPath,
   storesPath,
+  tokensPath,
   withoutTokenKey,
 } from "@meridian/tree";
 import { storeRoots, type Unrestored } from "./table.ts";
@@ -91,6 +92,12 @@ function quotasIn(text: string): readonly Quota[] {
   throw new MeridianError("UNSUPPORTED", `${quotasPath}: ${quotas}`);
 }
 
+const listNames: Readonly<Record<string, string>> = {
+  [regionsPath]: "regions",
+  [revocationsPath]: "revocations",
+  [tokensPath]: "bearer tokens",
+};
+
 /** Names the lists that no restore replaces, unless they are known to equal the backup's. */
 export async function keptLists(
   meridian: Meridian,
@@ -98,8 +105,8 @@ export async function keptLists(
 ): Promise<Unrestored["unrestored"]> {
   const kept: { path: string; reason: string }[] = [];
   for (const { path, data = "" } of nodes) {
-    if (path !== regionsPath && path !== revocationsPath) continue;
-    const reason = `kept the present list of ${path === regionsPath ? "regions" : "revocations"}`;
+    if (!Object.hasOwn(listNames, path)) continue;
+    const reason = `kept the present list of ${listNames[path]}`;
     try {
       const present = await meridian.get(path, { consistency: "eventual" });
       if (!Buffer.from(data, "base64").equals(present.data)) kept.push({ path, reason });

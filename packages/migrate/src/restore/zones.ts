@@ -1,10 +1,11 @@
-import type { NodeRecord, RestoreResult } from "@meridian/backup";
+import type { NodeRecord, RestoreResult, Surroundings } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
 import {
   globalCluster,
+  isWithin,
   type Ownership,
   parseZones,
-  type ZoneTable,
+  ZoneTable,
   zonesPath,
 } from "@meridian/tree";
 
@@ -35,9 +36,32 @@ const nothing: RestoreResult & Unrestored = {
 /**
  * Prepares a running platform for the nodes of a backup: restores the zone table if it is among
  * them, and withholds nodes whose residency rule would be lost, or whose value would be hidden.
- * `table` is the backup's zone table, if it has one.
+ * `table` is the backup's zone table, if it has one. That of a subtree has `surroundings` instead.
  */
 export async function restoreZones(
+  meridian: Meridian,
+  chosen: readonly NodeRecord[],
+  table: NodeRecord | undefined,
+  surroundings: readonly Surroundings[],
+): Promise<RestoredZones> {
+  const zones = await restoreSavedZones(meridian, chosen, table);
+  const restricted = surroundings.filter((it) => it.zones.length > 0);
+  if (restricted.length === 0) return zones;
+  const now = tableOf((await meridian.get(zonesPath, { consistency: "eventual" })).text);
+  const former = restricted.map((it) => ({ root: it.path, saved: new ZoneTable(it.zones) }));
+  const withheld = new Map<string, Refused>();
+  const nodes = zones.nodes.filter(({ path }) =>
+    former.every(({ root, saved }) => {
+      const before = saved.ownership(path);
+      const reason = isWithin(path, root) ? widening(before, now.ownership(path)) : undefined;
+      if (reason !== undefined) withhold(withheld, path, before, reason);
+      return reason === undefined;
+    }),
+  );
+  return { ...zones, nodes, refused: [...zones.refused, ...withheld.values()] };
+}
+
+async function restoreSavedZones(
   meridian: Meridian,
   chosen: readonly NodeRecord[],
   table: NodeRecord | undefined,
@@ -67,10 +91,8 @@ export async function restoreZones(
     const reason = isUnserved
       ? "an eventual zone needs a regional cluster: add one, then restore again"
       : obstacleOf(then.ownership(path), now.ownership(path), clusters);
-    if (reason === undefined) return true;
-    const key = `${then.ownership(path).zone.prefix} ${reason}`;
-    if (!withheld.has(key)) withheld.set(key, { path, reason: `skipped with its zone: ${reason}` });
-    return false;
+    if (reason !== undefined) withhold(withheld, path, then.ownership(path), reason);
+    return reason === undefined;
   });
   const { nodes, refused, unrestored } = inReadableLayouts(
     placed,
@@ -100,16 +122,29 @@ async function blankRoots(
   return blank;
 }
 
+/** Names only the first node of each zone that is withheld for a reason. */
+function withhold(all: Map<string, Refused>, path: string, then: Ownership, reason: string): void {
+  all.getOrInsert(`${then.zone.prefix} ${reason}`, {
+    path,
+    reason: `skipped with its zone: ${reason}`,
+  });
+}
+
+/** The remedy for a node that could reach regions from which it was kept. */
+function widening({ residency }: Ownership, now: Ownership): string | undefined {
+  if (residency === undefined || now.residency?.every((it) => residency.includes(it)))
+    return undefined;
+  return `set the zone's residency to ${residency.join(",")}, then restore again`;
+}
+
 /** Explains why a node cannot be written under its current zone, with the remedy. */
 function obstacleOf(
   then: Ownership,
   now: Ownership,
   clusters: readonly string[],
 ): string | undefined {
-  const { residency } = then;
-  if (residency !== undefined && now.residency?.every((it) => residency.includes(it)) !== true) {
-    return `set the zone's residency to ${residency.join(",")}, then restore again`;
-  }
+  const remedy = widening(then, now);
+  if (remedy !== undefined) return remedy;
   if (now.cluster === undefined || clusters.includes(now.cluster)) return undefined;
   const kind = now.zone.consistency === "strict" ? "group" : "region";
   return `there is no ${kind} ${now.cluster}: give the zone a different home, then restore again`;

@@ -60,3 +60,35 @@ test("a password guards every port, while backups, clones and imports work", asy
   for (const door of [configured, vault, clone])
     expect(await etcdctl(door, "--user root:pw get /db")).toContain("hunter2");
 });
+
+test("a restore of a part opens no key that a password has guarded", async (context) => {
+  context.skip(!succeeds("etcdctl", "version"), "needs `etcdctl`");
+  await using scratch = new Scratch("authentication");
+  const port = await claimPorts("servers");
+  await using cluster = await Cluster.start(scratch, 1, { doors: { ports: `${port}-${port}` } });
+  const environment = { MERIDIAN_ENDPOINTS: cluster.nodes[0]?.address ?? "" };
+  const command = (line: string) => meridian(line.split(" "), { environment });
+  const must = (line: string) => meridianOk(line.split(" "), { environment });
+  const create = `store create vault --protocol etcd --port ${port}`;
+  const key = "/stores/vault/db";
+  const [whole, part] = [join(scratch.path, "whole"), join(scratch.path, "part")];
+  await must(create);
+  await enable(port);
+  await must(`backup create --to ${whole}`);
+  await must(`backup create --to ${part} --path ${key}`);
+  await etcdctl(port, "--user root:pw del /db");
+  expect(await must(`backup restore --to ${part}`)).toContain("1 created");
+
+  const expectRefusals = async () => {
+    for (const location of [whole, part]) {
+      const { stderr } = await command(`backup restore --to ${location} --path ${key}`);
+      expect(stderr).toContain("was closed by etcd's authentication");
+    }
+  };
+  await must("store rm vault --delete-data --yes");
+  await expectRefusals();
+  await must(create);
+  await expectRefusals();
+  await must(`backup restore --to ${part} --accept-open`);
+  expect(await etcdctl(port, "get /db")).toContain("hunter2");
+});

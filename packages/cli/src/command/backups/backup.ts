@@ -64,6 +64,7 @@ Examples:
     .option("--at <moment>", "time or log position to restore (default: the latest)")
     .option("--path <path>", "restore only this subtree; a store in it is replaced as a whole")
     .option("--partial", "restore the readable part of a damaged backup")
+    .option("--accept-open", "restore protected znodes even if other callers could read them now")
     .option("--yes", "replace stores without asking; required without a terminal")
     .action(async (id: string | undefined, options: RestoreChoice) => {
       const { restore } = await import("../../backup/restore.ts");
