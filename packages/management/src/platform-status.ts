@@ -7,7 +7,12 @@ import {
   type NodeView,
   type StatusChannel,
 } from "@meridian/admin";
-import { backupsForTenants, shownReports } from "@meridian/serving";
+import {
+  backendWithoutNames,
+  backupsForTenants,
+  shownBackends,
+  shownReports,
+} from "@meridian/serving";
 import type { OverviewHandlers } from "@meridian/transport";
 import { isTenant } from "@meridian/tree";
 import type { Encodable, IPlatformStatusResponse } from "@meridian/wire";
@@ -37,7 +42,8 @@ export function platformStatus(
     const nodes = whole.nodes.map((view): NodeView => {
       const { status } = view;
       const stores = status?.stores && shownReports(tree, identities, status.stores);
-      return { ...view, status: status && { ...status, stores } };
+      const backends = shownBackends(tree, identities, status?.backends ?? []);
+      return { ...view, status: status && { ...status, stores, backends } };
     });
     const fleet = { ...whole, nodes: isTenant(identities) ? nodes.map(forTenants) : nodes };
     return { toldBy: self.node, ...reportOf(fleet, fleetHealth(fleet)) };
@@ -56,7 +62,8 @@ function forTenants(view: NodeView): NodeView {
     };
   });
   const backups = status.backups && backupsForTenants(status.backups);
-  return { ...view, status: { ...status, alarms, backups } };
+  const backends = status.backends.map(backendWithoutNames);
+  return { ...view, status: { ...status, alarms, backups, backends } };
 }
 
 function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformStatusResponse> {

@@ -29,6 +29,7 @@ import {
   SessionService,
   SteadyClock,
   type TopologyNode,
+  shownBackends,
   topologyResponse,
   topologyWith,
   type TracedChange,
@@ -458,7 +459,9 @@ export class GroupMember implements ServingNode {
     const admin = {
       status: async (caller: Caller) => {
         await prepareDigest(this.tree, this.clock);
-        return { ...this.status(), backups: backupsFor(this, caller) };
+        const status = this.status();
+        const backends = shownBackends(this.tree, caller.identities ?? [], status.backends ?? []);
+        return { ...status, backends, backups: backupsFor(this, caller) };
       },
       topology: () => topologyResponse(this.topology, this.tree),
       transferLeadership: this.#transfer.transfer.bind(this.#transfer),

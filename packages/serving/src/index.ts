@@ -119,6 +119,7 @@ export {
 } from "./writes/zone-sites.ts";
 export type { StoreCounts } from "./store-meter.ts";
 export type { NodeFacilities } from "./node-facilities.ts";
+export { backendWithoutNames, shownBackends } from "./access/backend-reports.ts";
 export {
   backupsForTenants,
   backupStatus,

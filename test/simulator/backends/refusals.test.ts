@@ -54,6 +54,37 @@ test("a standby does not join while that would overwrite its data", async () => 
   expect(second.values).toEqual({ [a]: "1" });
 });
 
+test("the status names a backend's keys only to a caller that may read them", async () => {
+  const guards = { needsClosedRoot: false, keepsData: true };
+  const options = { guards, old: { a: "1" }, prepare: () => {} };
+  const region = await startRegion(3, { ...options, stores: ["first", "second"], isTree: true });
+  const { scene, group, second } = region;
+  second.put(b, "its own");
+  await scene.run(5_000);
+  const path = `${root}/${accountsName}`;
+  const data = Buffer.from('{"enabled":true,"closesRoot":true}');
+  const operation = {
+    kind: "create",
+    path,
+    data,
+    mode: "persistent",
+    ttlMs: 0,
+    parents: true,
+  } as const;
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
+  group.leader?.replica.propose({ ...issued, identities: ["super:node"], operation });
+  await scene.run(5_000);
+  const toldTo = async (...identities: readonly string[]): Promise<string> => {
+    const caller = { address: "", identities, signal: new AbortController().signal, deadlineMs: 1 };
+    return JSON.stringify((await group.leader!.services().admin!.status(caller)).backends);
+  };
+  expect(await toldTo("role:admin")).toContain(b);
+  for (const told of [await toldTo("user:ann"), await toldTo()]) {
+    expect(told).toContain("would overwrite its data");
+    expect(told).not.toContain(`${root}/`);
+  }
+});
+
 test("a session that is longer than the backend's lease gets no new znode there", async () => {
   const { scene, first, client, clientOf, outcome, warnings } = await startRegion(9);
   expect(await outcome(client.create(`${root}/old`, "", CreateMode.EPHEMERAL))).toBe("");
