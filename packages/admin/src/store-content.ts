@@ -1,4 +1,10 @@
-import { comparePaths, type ContentSource, isPrivate } from "@meridian/tree";
+import {
+  accountsName,
+  authenticationIn,
+  comparePaths,
+  type ContentSource,
+  isPrivate,
+} from "@meridian/tree";
 import {
   type Encodable,
   type IRestoreBegin,
@@ -35,7 +41,7 @@ export interface SendingOptions {
   readonly storeId?: string | undefined;
   /** The settings of the store, if it is to be created. */
   readonly create?: Encodable<IStore> | undefined;
-  /** Whether private content may go to other clients, and etcd's authentication may end. */
+  /** Whether private content may go to other clients, or to etcd users that are refused now. */
   readonly acceptOpen?: boolean | undefined;
   /** Runs once the servers have begun. Unless it succeeds, a new store is not created. */
   readonly prepare?: (() => Promise<void>) | undefined;
@@ -110,7 +116,10 @@ export async function checkContent(content: StoreContent, options: SendingOption
 }
 
 function beginOf(content: StoreContent, { create }: SendingOptions): Encodable<IRestoreBegin> {
-  const { protocol, revision, sequenceGaps, source } = content;
+  const { protocol, revision, sequenceGaps, nodes } = content;
+  const accounts = nodes.find(({ path }) => path === `/${accountsName}`)?.data;
+  const hasAuthentication = accounts !== undefined && authenticationIn(accounts) !== "off";
+  const source = content.source && { ...content.source, hasAuthentication };
   return { protocol, revision, sequenceGaps, source, create };
 }
 

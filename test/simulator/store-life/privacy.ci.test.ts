@@ -2,7 +2,7 @@
 import type { StoreContent } from "@meridian/admin";
 import { sourceOf } from "@meridian/tree";
 import { expect, test } from "vitest";
-import { a } from "../zones/staged.ts";
+import { a, b } from "../zones/staged.ts";
 import { storeStage, withDoors } from "./store-stage.ts";
 
 const withTls = () => storeStage((part) => withDoors(part, true));
@@ -100,4 +100,52 @@ test("content with authentication closes its store, and no other content opens i
   await remove("s", true);
   expect(stores.authentication.present.size).toBe(0);
   expect(stores.authentication.past.get("/stores/s")).toBeGreaterThan(closedUntilMs);
+});
+
+test("content from before its source's authentication needs a choice", async () => {
+  const { client, create, restore, done, link, treeOf } = await storeStage();
+  await create("s");
+  await create("other");
+  const source = sourceOf(treeOf(a).stores.at("/stores/s")!);
+  const early = { ...plain, source };
+  await done(restore("s", guarded));
+  const clone = (name: string, content: StoreContent, more: object = {}) =>
+    done(restore(name, content, { create: { home: b, ...more } }));
+  const cause = "store s has etcd's authentication now, but this content has none";
+  await expect(clone("bare", early)).rejects.toThrow(new RegExp(`${cause}.*--allow-all`));
+  await expect(done(restore("other", early))).rejects.toThrow(/has none.*--accept-open/);
+  await done(restore("other", early, { acceptOpen: true }));
+  await clone("chosen", early, { allowAll: true });
+  await clone("closed", { ...guarded, source });
+
+  for (const path of ["/stores/s", "/stores/other"])
+    await done(client.zones.put(path, { residency: [a] }));
+  await expect(done(restore("other", early))).rejects.toThrow(cause);
+  link(a, b, { cut: true });
+  await expect(done(restore("other", early))).rejects.toThrow(/may have.*--accept-open/);
+});
+
+test("a restore returns no user, password or permission that has been withdrawn", async () => {
+  const { create, restore, done } = await storeStage();
+  const grant = { permType: 0, key: "YQ==", range_end: "" };
+  const bob = { password: "hash", roles: ["reader"] };
+  const contentWith = (changes: object): StoreContent => {
+    const all = { ...users, users: { bob }, roles: { reader: [grant], other: [] }, ...changes };
+    const data = Buffer.from(JSON.stringify(all));
+    return { ...plain, nodes: [top, { ...accounts, data }, key] };
+  };
+  await create("s");
+  await done(restore("s", contentWith({})));
+  for (const [cause, changes] of [
+    ["user ann", { users: { bob, ann: bob } }],
+    ["another password for bob", { users: { bob: { ...bob, password: "old" } } }],
+    ["role other for bob", { users: { bob: { ...bob, roles: ["other"] } } }],
+    ["a permission of role reader", { roles: { reader: [{ ...grant, permType: 2 }] } }],
+  ] as const) {
+    const refusal = new RegExp(`${cause}.*--accept-open`);
+    await expect(done(restore("s", contentWith(changes)))).rejects.toThrow(refusal);
+  }
+  await done(restore("s", contentWith({ users: {} })));
+  const restored = await done(restore("s", contentWith({}), { acceptOpen: true }));
+  expect(restored.state).toBe("serving");
 });

@@ -4,9 +4,10 @@ import type { IRestoreBegin, IRestoreStoreRequest, IStore } from "@meridian/wire
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import type { DoorsAsked } from "./node-doors.ts";
+import { refuseUnauthenticated } from "./store-authentication.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
-import { refuseExposure, withPrivacyOf } from "./store-privacy.ts";
+import { acceptOpen, refuseExposure, withPrivacyOf } from "./store-privacy.ts";
 import { refuseWiderResidency } from "./store-residency.ts";
 import { readZones } from "./store-views.ts";
 
@@ -56,17 +57,16 @@ export class StoreAdmission {
 
   /** Checks the beginning of a restore. Returns it with the privacy that a new store takes. */
   async begun(
-    { name, acceptOpen }: IRestoreStoreRequest,
+    request: IRestoreStoreRequest,
     begin: IRestoreBegin,
     table: readonly StoreRecord[],
   ): Promise<IRestoreBegin> {
+    const { name } = request;
     const { source } = begin;
-    if (source !== undefined) {
-      const root = begin.create ? rootOf({ ...begin.create, name }) : named(table, name).root;
-      refuseWiderResidency(await readZones(this.#context), source, root);
-    }
+    await this.#checkSource(request, begin, table);
     if (begin.create === undefined) {
-      if (source !== undefined && !acceptOpen) refuseExposure(named(table, name), source, table);
+      if (source !== undefined && !request.acceptOpen)
+        refuseExposure(named(table, name), source, table);
       return begin;
     }
     const spec = { ...begin.create, name };
@@ -74,6 +74,26 @@ export class StoreAdmission {
     const inherited = isPrivate(spec) ? source?.allow : create.allow;
     await this.checkNew(create, table, { allow: inherited, root: source?.root ?? "" });
     return { ...begin, create };
+  }
+
+  /** Checks content against the residency and the authentication that its source has now. */
+  async #checkSource(
+    request: IRestoreStoreRequest,
+    { source, create, protocol }: IRestoreBegin,
+    table: readonly StoreRecord[],
+  ): Promise<void> {
+    if (source === undefined) return;
+    const { name } = request;
+    const root = create ? rootOf({ ...create, name }) : named(table, name).root;
+    const zones = await readZones(this.#context);
+    refuseWiderResidency(zones, source, root);
+    const isChosen = create ? isPrivate(create) || create.allowAll : request.acceptOpen;
+    if (isChosen || protocol !== "etcd" || source.hasAuthentication) return;
+    // A store's home guards its own authentication.
+    if (source.root === "" || source.root === root) return;
+    const home = zones.ownership(source.root).cluster;
+    const remedy = create ? `say who may read it with ${choices}` : acceptOpen(name);
+    if (home !== undefined) await refuseUnauthenticated(this.#context, source, { home, remedy });
   }
 
   #checkNames(spec: IStore, known: Pick<StoreRecord, "allow" | "root"> | undefined): void {

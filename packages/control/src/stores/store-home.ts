@@ -26,7 +26,7 @@ import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { hasDataAlready } from "./store-edits.ts";
 import { contentIn } from "./store-parts.ts";
-import { refuseLostAuthentication } from "./store-privacy.ts";
+import { refuseWeakerAuthentication } from "./store-authentication.ts";
 
 /** How long a step waits for the table that it was sent under. */
 const tableMs = 4_000;
@@ -91,7 +91,7 @@ export class StoreHome {
     this.#refuseGrowth(filled);
     const fault = faultOfOrder(root, lastPath, content.nodes);
     if (fault !== undefined) throw refused(fault);
-    if (!acceptOpen) refuseLostAuthentication(tree, { name, root, lastPath }, content.nodes);
+    if (!acceptOpen) refuseWeakerAuthentication(tree, { name, root, lastPath }, content.nodes);
     return { ...progress, ...filled, lastPath: content.nodes.at(-1)?.path ?? lastPath };
   }
 
@@ -156,7 +156,7 @@ export class StoreHome {
   #refuseOpening({ name, root }: StoreRecord, nodes: ContentPart["nodes"] | "end"): void {
     const { tree } = this.#context.member;
     const { phase = "filling", lastPath = "" } = tree.stores.incoming.get(root)?.progress ?? {};
-    if (phase === "filling") refuseLostAuthentication(tree, { name, root, lastPath }, nodes);
+    if (phase === "filling") refuseWeakerAuthentication(tree, { name, root, lastPath }, nodes);
   }
 
   #refuseGrowth(filled: Filled): void {

@@ -1,16 +1,4 @@
-import {
-  accountsName,
-  admitsAll,
-  authenticationIn,
-  comparePaths,
-  type ContentPart,
-  type ContentSource,
-  isPrivate,
-  joinPath,
-  nameOf,
-  type StoreRecord,
-  type Tree,
-} from "@meridian/tree";
+import { admitsAll, type ContentSource, isPrivate, nameOf, type StoreRecord } from "@meridian/tree";
 import { blocked, type IStore } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import { rootOf } from "./store-creation.ts";
@@ -84,36 +72,8 @@ function strangersIn(target: StoreRecord, source: ContentSource): string | undef
   return target.allow.filter((it) => !isKnown(it)).join(", ") || undefined;
 }
 
-/** Where a part of a store's next content begins. */
-interface PartPlace extends Pick<StoreRecord, "name" | "root"> {
-  /** The last path of the parts before it. */
-  readonly lastPath: string;
-}
-
-/**
- * Refuses the part of a restore which shows that the store would lose etcd's authentication. Nodes
- * arrive in tree order, so that is the part that has the accounts, or passes their place.
- * @throws {MeridianError}
- */
-export function refuseLostAuthentication(
-  tree: Tree,
-  { name, root, lastPath }: PartPlace,
-  nodes: ContentPart["nodes"] | "end",
-): void {
-  if ((tree.stores.authentication.present.get(root) ?? "off") === "off") return;
-  const path = joinPath(root, accountsName);
-  if (lastPath !== "" && comparePaths(lastPath, path) >= 0) return;
-  if (nodes !== "end") {
-    const next = nodes.find((it) => comparePaths(it.path, path) >= 0);
-    if (next === undefined || (next.path === path && authenticationIn(next.data) !== "off")) return;
-  }
-  throw blocked(
-    `store ${name} has etcd's authentication, but its source has none: ` +
-      `run \`etcdctl auth disable\` first, or ${acceptOpen(name)}`,
-  );
-}
-
-function acceptOpen(name: string): string {
+/** The remedy that lets a restore open its content. */
+export function acceptOpen(name: string): string {
   return `add --accept-open to \`meridian store restore ${name}\``;
 }
 

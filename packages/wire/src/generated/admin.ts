@@ -7505,8 +7505,8 @@ export interface IRestoreStoreRequest {
    */
   readonly storeId: string;
   /**
-   * Lets a store with other clients take private content, and lets content turn etcd's
-   * authentication off. Set it in every step.
+   * Lets a store with other clients take private content, and lets content end etcd's
+   * authentication or add to its accounts. Set it in every step.
    */
   readonly acceptOpen: boolean;
 }
@@ -7729,6 +7729,11 @@ export interface IStoreSource {
   readonly atMs: number;
   /** The regions that could hold its data. If empty, all could. */
   readonly residency: readonly string[];
+  /**
+   * Whether etcd's authentication is on in the content. If not, and the store has it now, the
+   * content counts as private.
+   */
+  readonly hasAuthentication: boolean;
 }
 /** Codec of StoreSource. */
 export const StoreSource: Codec<IStoreSource> = codec(
@@ -7764,6 +7769,9 @@ export function writeStoreSource(m: Encodable<IStoreSource>, w: Writer): void {
     for (const item of m.residency) {
       w.string(66, item);
     }
+  if (m.hasAuthentication !== undefined && m.hasAuthentication !== false) {
+    w.bool(72, m.hasAuthentication);
+  }
 }
 
 export function readStoreSource(r: Reader): IStoreSource {
@@ -7775,6 +7783,7 @@ export function readStoreSource(r: Reader): IStoreSource {
   let noClientCertsValue = false;
   let atMsValue = 0;
   const residencyValue: string[] = [];
+  let hasAuthenticationValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7802,6 +7811,9 @@ export function readStoreSource(r: Reader): IStoreSource {
       case 66:
         residencyValue.push(readString(r));
         break;
+      case 72:
+        hasAuthenticationValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7815,6 +7827,7 @@ export function readStoreSource(r: Reader): IStoreSource {
     noClientCerts: noClientCertsValue,
     atMs: atMsValue,
     residency: residencyValue,
+    hasAuthentication: hasAuthenticationValue,
   };
 }
 
@@ -8468,7 +8481,7 @@ export interface IStoreStep {
   readonly tableVersion: number;
   /** The content of a fill. */
   readonly part: IStorePart | undefined;
-  /** Whether the content may turn etcd's authentication off. */
+  /** Whether the content may end etcd's authentication, or add to its accounts. */
   readonly acceptOpen: boolean;
 }
 /** Codec of StoreStep. */

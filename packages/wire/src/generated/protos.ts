@@ -1013,6 +1013,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 noClientCerts: { type: "bool", id: 6, protoName: "no_client_certs" },
                 atMs: { type: "uint64", id: 7, protoName: "at_ms" },
                 residency: { rule: "repeated", type: "string", id: 8 },
+                hasAuthentication: { type: "bool", id: 9, protoName: "has_authentication" },
               },
             },
             RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },
