@@ -74,8 +74,8 @@ function varyingStores({ document: { stores } }: Fleet): readonly Remark[] {
 }
 
 /** A node's own file need not list every regional cluster, but a fleet file does. */
-function homelessZones({ document: { zones = [], regions = {} } }: Fleet): readonly Remark[] {
-  return zones.flatMap(({ consistency, home = "" }, at) => {
+function homelessZones({ document: { zones = [], regions } }: Fleet): readonly Remark[] {
+  return zones.flatMap(({ consistency, home }, at) => {
     const isNamed = consistency === "regional" && placeholdersIn(home).length === 0;
     if (!isNamed || Object.hasOwn(regions, home)) return [];
     const message = `${home} has no regional cluster: add it to \`regions\`, or choose another home`;
