@@ -170,3 +170,27 @@ test("`auth enable` needs only a majority of each region's voters", async () => 
   cutOff(second!);
   await expect(call("Auth/AuthEnable")).rejects.toThrow(`not confirmed by ${b},`);
 });
+
+test.for([
+  ["/etcd/key", "/etcd/%!accounts"],
+  ["/etcd/%!accounts", "/etcd/key"],
+])("a door shows no past of a closed root after %s and %s are deleted", async (paths) => {
+  const made = await storeStage();
+  const { client, done, run, stage } = made;
+  await done(client.zones.put("/etcd", { consistency: "regional", home: a }));
+  const call = await doorAt(made, "/etcd");
+  await call("Auth/AuthEnable");
+  const key = Buffer.from("/key");
+  const { revision } = (await call("KV/Put", { key, value: Buffer.from("secret") })).header;
+  const admin = { at: stage.group(a).leader, identities: ["meridian://shop/any/admin/ann"] };
+  for (const path of paths) {
+    const { error } = await plainCall(stage.scene, { delete: { path, version: -1 } }, admin);
+    expect(error).toBeUndefined();
+    await run(100);
+  }
+  await expect(call("KV/Range", { key, revision })).rejects.toThrow("compacted");
+  const later = (await call("KV/Put", { key, value: Buffer.from("open") })).header.revision;
+  await call("KV/Put", { key, value: Buffer.from("newest") });
+  const { kvs } = await call("KV/Range", { key, revision: later });
+  expect(kvs.map(({ value }) => String(value))).toEqual(["open"]);
+});

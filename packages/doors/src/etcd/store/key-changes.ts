@@ -3,7 +3,6 @@ import {
   type Key,
   keyAt,
   noRole,
-  passedDoorOf,
   switchMark,
   type Transaction,
   type ValueChange,
@@ -40,7 +39,8 @@ export function keyChangesOf(
 
 /**
  * Like `keyChangesOf`, for a transaction of the history. Also undefined if a door in a node's file
- * would show the past of a deleted private store. A later store at that root begins compacted.
+ * would show the past of a deleted private store, or of a closed root whose accounts are deleted.
+ * A later store at that root begins compacted.
  */
 export function pastChangesOf(
   { id, root, tree }: KeyPlace,
@@ -53,8 +53,13 @@ export function pastChangesOf(
   // The steps of the deletion have every last value, and their home's clock may be ahead.
   const isStep = changes.some(({ path }) => path.endsWith(`/${switchMark}`));
   const reached = changes.filter(({ path }) => isWithin(path, within));
-  if (guard.hidesPast([noRole, passedDoorOf(root)], reached, isStep ? 0 : timeMs)) return undefined;
-  return keyChangesOf(root, transaction, within);
+  const found = keyChangesOf(root, transaction, within);
+  // A recursive deletion may take the accounts first. Later changes still have the earlier values.
+  let sinceMs = isStep ? 0 : timeMs;
+  for (const { before } of found ?? [])
+    sinceMs = Math.min(sinceMs, before?.stat.mtimeMs ?? sinceMs);
+  // A login at this door counts for the present accounts, and not for deleted ones.
+  return guard.hidesPast([noRole], reached, sinceMs) ? undefined : found;
 }
 
 /**
