@@ -120,7 +120,7 @@ async function writeTransactions(door: string, count: number, data: Buffer): Pro
   const keys = keysOf("t", count).map(base64);
   const value = data.toString("base64");
   const grant = async () => {
-    return ((await callEtcd(door, "lease/grant", { TTL: 600 })) as { readonly ID: string }).ID;
+    return ((await callEtcd(door, "lease/grant", { TTL: 60 })) as { readonly ID: string }).ID;
   };
   const puts = (lease = "0", some = keys) =>
     some.map((key) => ({ request_put: { key, value, lease } }));
