@@ -78,7 +78,7 @@ function homelessZones({ document: { zones = [], regions } }: Fleet): readonly R
   return zones.flatMap(({ consistency, home }, at) => {
     const isNamed = consistency === "regional" && placeholdersIn(home).length === 0;
     if (!isNamed || Object.hasOwn(regions, home)) return [];
-    const message = `${home} has no regional cluster: add it to \`regions\`, or choose another home`;
+    const message = `${home} has no regional cluster: add it to \`regions\`, or choose another`;
     return { path: `zones[${at}].home`, message };
   });
 }

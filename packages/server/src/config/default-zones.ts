@@ -1,5 +1,6 @@
-import type { NodeConfig, ZoneConfig } from "./node-config.ts";
 import { tierOf } from "./role.ts";
+import type { NodeDocument } from "./schema.ts";
+import type { ZoneConfig } from "./settings.ts";
 
 /**
  * Default zones of every platform: per-region data, and shared data that every region can write.
@@ -37,6 +38,6 @@ export function zonesOwnedBy(home: string): readonly ZoneConfig[] {
 }
 
 /** Whether a node belongs to a platform that has a global tier. */
-export function hasGlobalTier({ role, global }: Pick<NodeConfig, "role" | "global">): boolean {
+export function hasGlobalTier({ role, global }: Pick<NodeDocument, "role" | "global">): boolean {
   return tierOf(role) === "global" || global.length > 0;
 }

@@ -118,7 +118,7 @@ test("a spread value can have a root that describes it", async () => {
   expect(await done(client.counter("/z/likes").get())).toBe(2);
 });
 
-test("a counter that the regions of another platform have spread is not restored as 0", async () => {
+test("a counter that another platform's regions have spread is not restored as 0", async () => {
   const { client, done, run } = await staged(strict);
   const exact = Buffer.from(Change.encode({ stamp: { region: "mars" } })).toString("base64");
   const nodes = [
