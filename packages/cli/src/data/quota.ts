@@ -65,7 +65,8 @@ export async function put(
     { path, nodesMax, bytesMax },
     options,
   );
-  if (options.output === "json") await printJson({ path, quotas, notEnforcedBy, uncovered });
+  if (options.output === "json")
+    await printJson({ path, quotas, notEnforcedBy, ...(uncovered.length > 0 && { uncovered }) });
   for (const cluster of notEnforcedBy) {
     note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
   }

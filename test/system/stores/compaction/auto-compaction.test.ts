@@ -41,7 +41,7 @@ test("the setting outlasts a restart, and goes with a clone and a backup", async
   const place = join(scratch.path, "backups");
   await must(`backup create --to ${place}`);
   for (const name of ["clone", "never"]) await must(`store rm ${name} --delete-data --yes`);
-  await must(`backup restore --to ${place} --path /stores`);
+  await must(`backup restore --to ${place} --path /stores --yes`);
   const counting = { autoCompaction: { retentionMs: 0, retentionRevisions: 500 } };
   expect(JSON.parse(await must("store ls -o json"))).toMatchObject({
     stores: [{ name: "clone", ...counting }, { name: "never", autoCompaction: null }, counting],
