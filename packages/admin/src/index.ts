@@ -98,7 +98,7 @@ export {
   removeKnownQuota,
   uncoveredZones,
 } from "./quota-changes.ts";
-export { confirmationMs, unconfirmedRegions } from "./withdrawal.ts";
+export { confirmationMs, mayWithdraw, unconfirmedRegions } from "./withdrawal.ts";
 export { storeRecords } from "./store-records.ts";
 export {
   type ContentNode,

@@ -1,3 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
+
+import type { AccessTable } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -32,6 +35,14 @@ export interface ConfirmationWait {
 /** The usual wait for the nodes to confirm a withdrawal of access. */
 export const confirmationMs = 5_000;
 const pollMs = 50;
+
+/**
+ * Whether a grant needs a confirmation. The first rule withdraws the access of every other caller,
+ * and a grant that changes nothing may be its repetition.
+ */
+export function mayWithdraw(before: AccessTable | undefined, after: AccessTable): boolean {
+  return before === undefined || isDeepStrictEqual(before, after);
+}
 
 /**
  * Waits until every node that serves clients has the present state of a table, such as the access

@@ -3,6 +3,7 @@ import {
   auditWrites,
   type Grant,
   grantAccess,
+  mayWithdraw,
   judgeAccess,
   pathsAsked,
   revokeAccess,
@@ -55,13 +56,14 @@ export function accessMethods(
         throw new MeridianError("BAD_ARGUMENTS", "a grant needs a role, or a rule with verbs");
       }
       const tree = new CallerTree(context, caller, options);
-      // The first rule withdraws the access of every other caller.
-      const isFirst = (await accessTable(tree)) === undefined;
+      const before = await accessTable(tree);
       const table = await grantAccess(tree, grantOf(request), {
         force,
         regions: tree.directory.regions,
       }).catch(blockLockout);
-      const unconfirmed = isFirst ? await awaitWithdrawal(context, caller, accessPath) : [];
+      const unconfirmed = mayWithdraw(before, table)
+        ? await awaitWithdrawal(context, caller, accessPath)
+        : [];
       return { ...policyOf(table), unconfirmed };
     },
     async revokeAccess(request, caller) {

@@ -51,7 +51,9 @@ test("a withdrawal waits for all nodes, and names a silent region with exit code
   await until("the global tier goes on", 60_000, async () => {
     return (await run("set /global up")).code === 0 || undefined;
   });
-  for (const line of withdrawals(1)) {
+  const rules = JSON.stringify(JSON.parse(await must("get /meridian/access")));
+  const repeated = ["access grant meridian://shop/*/admin/* / --verbs all"];
+  for (const line of [...repeated, `set /meridian/access ${rules}`, ...withdrawals(1)]) {
     const { code, stderr } = await run(line);
     expect([line, code, stderr]).toEqual([
       line,

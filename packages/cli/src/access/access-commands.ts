@@ -150,11 +150,12 @@ export async function change(
     },
     async (meridian) => {
       const admin = await import("@meridian/admin");
-      const withdraws = action === "revoke" || (await admin.accessTable(meridian)) === undefined;
+      const before = await admin.accessTable(meridian);
       const table = await admin[method](meridian, grant, {
         force,
         regions: meridian.regions.names,
       });
+      const withdraws = action === "revoke" || admin.mayWithdraw(before, table);
       const late = withdraws ? await awaitWithdrawal(meridian, accessPath, options) : [];
       return { rules: table, unconfirmed: late };
     },

@@ -12,6 +12,9 @@ import { createRule } from "./operation.ts";
 import type { CreateOptions, DeleteOptions, WriteOptions } from "./options.ts";
 import { untilInterrupted, withAnswer, withMeridian } from "./session.ts";
 
+/** The tables whose new content may withdraw access. */
+const accessTables: readonly string[] = ["/meridian/access", "/meridian/revocations"];
+
 /** `meridian set`: prints the new version. */
 export async function set(
   path: string,
@@ -25,7 +28,7 @@ export async function set(
     );
   }
   const data = await dataOf(argument, path);
-  await withAnswer(options, async (meridian) => {
+  return await withAnswer(options, async (meridian) => {
     const done =
       mayCreate === true
         ? await setOrCreate(meridian, path, data)
@@ -36,8 +39,10 @@ export async function set(
               : "--version requires an existing znode",
           );
     await printWritten(meridian, done, options, versionText(done));
+    if (!accessTables.includes(path)) return exitCodes.ok;
+    const { awaitWithdrawal, tellUnconfirmed } = await import("../access/withdrawal.ts");
+    return tellUnconfirmed(await awaitWithdrawal(meridian, path, options));
   });
-  return exitCodes.ok;
 }
 
 /**
