@@ -158,7 +158,6 @@ export { leasedIn, leaseIdOf } from "./values/lease-records.ts";
 export type { Numbering } from "./authority/numbering.ts";
 export { revisionsOf } from "./values/revisions.ts";
 export {
-  accountsName,
   isAccountsPath,
   compactionIn,
   compactionAgeMark,
@@ -197,6 +196,7 @@ export type { CopyProgress } from "./remote/copies.ts";
 export { faultOfVoters, type GroupVoter } from "./groups/group-voters.ts";
 export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";
 export {
+  accountsName,
   areNested,
   accessPath,
   covers,

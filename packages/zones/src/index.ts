@@ -95,7 +95,7 @@ export { mayHold, restrictsMore } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
 export { strayTemplates } from "./template-shapes.ts";
-export { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
+export { accessPath, accountsName, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 export {
   groupOf,
   groupRecords,

@@ -6,3 +6,6 @@ export const zonesPath = "/meridian/zones";
 export const quotasPath = "/meridian/quotas";
 /** Path of the access rules, stored as JSON. */
 export const accessPath = "/meridian/access";
+
+/** Name of the node below a root that has the store's users and roles. No key maps to it. */
+export const accountsName = "%!accounts";

@@ -1,4 +1,5 @@
 import { hasCode } from "@meridian/wire";
+import { accountsName } from "@meridian/zones";
 import { failUnsent } from "../connection/request-error.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../options.ts";
 import type { PlainList, PlainTree } from "./plain-tree.ts";
@@ -78,22 +79,28 @@ function wasOvertaken(error: unknown): boolean {
   return error.code === "NO_NODE" || error.code === "NOT_EMPTY";
 }
 
-/** Yields the paths below a node, children before their parents. */
+/**
+ * Yields the paths below a node, children before their parents. The accounts of an etcd root come
+ * after its keys, which they guard.
+ */
 async function* descendants(
   client: Client,
   path: string,
   how: ReadOptions,
 ): AsyncGenerator<string, void> {
+  let accounts: string | undefined;
   for (let after: string | undefined = ""; after !== undefined;) {
     const wanted = { ...how, withStats: true, limit: pageMax, startAfter: after };
     const page: PlainList = await client.children(path, wanted);
     for (const { name, stat } of page.children) {
       const below = `${path}/${name}`;
       if ((stat?.numChildren ?? 0) > 0) yield* descendantsOf(client, below, how);
-      yield below;
+      if (name === accountsName) accounts = below;
+      else yield below;
     }
     after = page.more ? page.children.at(-1)?.name : undefined;
   }
+  if (accounts !== undefined) yield accounts;
 }
 
 /** Like `descendants`, but empty if another client has deleted the node in the meantime. */

@@ -74,3 +74,19 @@ test.each([
   expect(await fleet.runtime.until(codeOf(deleting))).toBe(code);
   expect(fleet.cluster("global").nodes.size).toBe(nodes);
 });
+
+test("the accounts that close an etcd root go only after its keys", async () => {
+  const { fleet, client } = await scene(1_000);
+  const accounts = `${top}/%!accounts`;
+  fleet.cluster("global").seed(accounts, "{}");
+  let wasOpened = false;
+  for (const server of fleet.select(isGlobal)) {
+    server.script = () => {
+      const paths = left(fleet);
+      wasOpened ||= paths.length > 1 && !paths.includes(accounts);
+      return undefined;
+    };
+  }
+  await fleet.runtime.until(client.delete(top, { recursive: true }));
+  expect([left(fleet), wasOpened]).toEqual([[], false]);
+});

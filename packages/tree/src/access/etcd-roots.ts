@@ -1,7 +1,6 @@
 import { parseJson, utf8Bytes, utf8Text } from "@meridian/merge";
-import { joinPath } from "@meridian/zones";
+import { accountsName, joinPath } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { accountsName } from "../values/versioned-roots.ts";
 
 /**
  * What etcd's authentication guards at a root: nothing, only the root's doors, or every port.

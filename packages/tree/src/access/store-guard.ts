@@ -1,4 +1,5 @@
 import {
+  accountsName,
   accessPath,
   isWithin,
   joinPath,
@@ -15,7 +16,6 @@ import type { Znode } from "../nodes/znode.ts";
 import { RootMap } from "../stores/root-map.ts";
 import type { StoreRecord } from "../stores/store-record.ts";
 import { storesPath } from "../stores/store-table.ts";
-import { accountsName } from "../values/versioned-roots.ts";
 import { refuseWrite, verbsOfWrites } from "./access-check.ts";
 import { AccessRules, isAdministrator } from "./access-rules.ts";
 import { systemPath, type Verb } from "./access-table.ts";

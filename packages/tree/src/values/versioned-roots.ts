@@ -1,5 +1,5 @@
 import { utf8Text } from "@meridian/merge";
-import { parentOf } from "@meridian/zones";
+import { accountsName, parentOf } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import { RootMap } from "../stores/root-map.ts";
 import { storesMax } from "../stores/store-table.ts";
@@ -22,9 +22,6 @@ export const compactionRecords: readonly string[] = [
   "%!compacted-at",
   compactionAgeMark,
 ];
-
-/** Name of the node below a root that has the store's users and roles. No key maps to it. */
-export const accountsName = "%!accounts";
 
 /** The end of the path of every such node. */
 export const accountsEnd: string = `/${accountsName}`;
