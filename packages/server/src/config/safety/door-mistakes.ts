@@ -19,8 +19,9 @@ export function doorMistakes(config: NodeDocument): readonly Remark[] {
 
 function faultOfRoot(root: string, config: NodeDocument): string | undefined {
   if (isWithin(root, "/meridian")) return `${root} is among the platform's own tables`;
+  // Braces that are no placeholder are part of a name here.
+  if (root.includes("*")) return unmatchedPath(root, { templates: false });
   const table = parseZones(JSON.stringify(config.zones ?? defaultZones));
   const regions = [...placesIn(config).known].sort();
-  const ofHome = typeof table === "string" ? undefined : unmatchedHome(root, table, regions);
-  return unmatchedPath(root, { templates: false }) ?? ofHome;
+  return typeof table === "string" ? undefined : unmatchedHome(root, table, regions);
 }
