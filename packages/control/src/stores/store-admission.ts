@@ -107,7 +107,10 @@ export class StoreAdmission {
 
   /** Only nodes without TLS make the choice needless, so silence does not. */
   async #hasTls(): Promise<boolean> {
-    const answers = (await this.#doors.all()).flatMap(({ doors }) => doors ?? []);
-    return answers.length === 0 || answers.some(({ lacksTls }) => !lacksTls);
+    const nodes = await this.#doors.all();
+    // A node without ports for stores says nothing of its TLS.
+    const hosts = nodes.flatMap(({ doors }) => (doors && doors.lastPort > 0 ? doors : []));
+    if (hosts.length === 0) return nodes.some(({ doors }) => doors === undefined);
+    return hosts.some(({ lacksTls }) => !lacksTls);
   }
 }
