@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { circleBreaches } from "./tidy/circles.ts";
 import { clusterNameBreaches } from "./tidy/clusters.ts";
+import { commandBreaches } from "./tidy/commands.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import {
   allowanceBreaches,
@@ -352,4 +353,19 @@ test.each([
   ["docs/operating/upgrading.md", "0.9.0 at `b59ce3dc`", 1],
 ])("in release 0.10.0, %s with %j names the past %i times", (path, text, count) => {
   expect(releaseBreaches({ path, text }, "0.10.0")).toHaveLength(count);
+});
+
+test.each([
+  ["`run \\`meridian zone rm ${path}\\` first`", 1],
+  ["`meridian zone move ${path} --to ${home}`", 2],
+  ["`run \\`chmod o= ${file}\\``", 1],
+  ["`continue with --after '${name}'`", 1],
+  ["`store set ${name} --quota SIZE`", 1],
+  ['"see `meridian zone show " + path + "`"', 1],
+  ["shell`meridian zone rm ` + `${path}`", 1],
+  ["shell`meridian zone rm ${path}`", 0],
+  ["`${path} is busy: ` + shell`see \\`meridian zone show ${path}\\``", 0],
+  ["`\\`meridian status\\` shows ${name}`", 0],
+])("the message %s has %i unquoted values in a command", (text, count) => {
+  expect(commandBreaches(source("packages/tree/src/a.ts", `f(${text});`))).toHaveLength(count);
 });

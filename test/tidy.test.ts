@@ -5,6 +5,7 @@
 import { expect, test } from "vitest";
 import { circleBreaches } from "./tidy/circles.ts";
 import { clusterNameBreaches } from "./tidy/clusters.ts";
+import { commandBreaches } from "./tidy/commands.ts";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import {
@@ -119,6 +120,10 @@ test("files, functions and lines stay short", () => {
 
 test("each assignment has a statement of its own", () => {
   holds(written.filter(isExported).flatMap(packingBreaches));
+});
+
+test("printed commands quote their values for the shell", () => {
+  holds(written.filter(isExported).flatMap(commandBreaches));
 });
 
 test("table cells stay short", () => {

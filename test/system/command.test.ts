@@ -220,7 +220,7 @@ test("a long list comes in pages, with data where asked for", async () => {
   await client.create(path, "");
   for (const name of ["a", "b", "c"]) await client.create(`${path}/${name}`, name.toUpperCase());
   const first = await run("ls", path, "--limit", "2");
-  expect([first.stdout, first.stderr]).toEqual(["a\nb\n", expect.stringContaining("--after 'b'")]);
+  expect([first.stdout, first.stderr]).toEqual(["a\nb\n", expect.stringContaining("--after b")]);
   expect((await run("ls", path, "--after", "b")).stdout).toBe("c\n");
   const { children, more } = JSON.parse(
     (await run("ls", path, "--with-data", "-o", "json")).stdout,

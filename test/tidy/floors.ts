@@ -16,7 +16,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   routing: ["wire", "zones"],
   transport: ["consensus", "wire"],
   serving: ["consensus", "merge", "transport", "tree", "wire", "zones"],
-  security: ["input", "transport"],
+  security: ["input", "transport", "zones"],
   zoning: ["routing", "wire", "zones"],
   client: ["merge", "routing", "transport", "wire", "zones", "zoning"],
   edge: ["serving", "transport", "tree", "wire"],
@@ -93,8 +93,9 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "server",
     "transport",
     "wire",
+    "zones",
   ],
-  devnet: ["fleet", "input", "security", "server", "transport", "wire"],
+  devnet: ["fleet", "input", "security", "server", "transport", "wire", "zones"],
   cli: [
     "admin",
     "backup",
@@ -114,6 +115,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "transport",
     "tree",
     "wire",
+    "zones",
   ],
 };
 

@@ -1,4 +1,11 @@
-import { globalCluster, isWithin, parseZones, zonesPath, type ZoneTable } from "@meridian/tree";
+import {
+  globalCluster,
+  isWithin,
+  parseZones,
+  shell,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/tree";
 import type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
 
 /** Leaves out the zones that a backup still had at a time. */
@@ -107,14 +114,14 @@ export function uncovered(
  */
 export function lackInWords({ path, cause, home, residency }: Lack, region = "its region"): string {
   const permitted = residency.join(", ");
-  const caller = residency.includes(region) ? region : residency[0];
+  const caller = residency.includes(region) ? region : (residency[0] ?? "REGION");
   switch (cause) {
     case "residency":
       return `${path}, which is restricted to ${permitted}; back it up from a permitted region`;
     case "caller":
       return (
         `${path}, which is restricted to ${permitted}; use a certificate ` +
-        `from \`meridian certs issue NAME --role admin --region ${caller}\``
+        shell`from \`meridian certs issue NAME --role admin --region ${caller}\``
       );
     case "group":
       return `${path}, which lives in group ${home}; with {region} in --to, it has its own backup`;

@@ -5,6 +5,7 @@ import { roundTripTimesOf } from "@meridian/fleet/wan";
 import { InputError } from "@meridian/input";
 import { readCertificates, type TlsFiles } from "@meridian/security";
 import { type AdminHandlers, serve } from "@meridian/transport";
+import { shell } from "@meridian/zones";
 
 import { controlOf } from "./control.ts";
 import { PlatformDirectory } from "./directory.ts";
@@ -126,7 +127,8 @@ function votersIn(path: string, asked: number | undefined): number | undefined {
   if (found === 0 || asked === undefined || asked === found) return found === 0 ? asked : found;
   throw new InputError(
     `${directory.path} has the data of ` +
-      `${found === 1 ? "1 voter" : `${found} voters`}: pass --nodes ${found}, ` +
+      `${found === 1 ? "1 voter" : `${found} voters`}: ` +
+      shell`pass --nodes ${found}, ` +
       "or choose another directory with --data",
   );
 }

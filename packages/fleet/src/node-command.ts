@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 
 import { parseAddress } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 /** The node that an operator's shell command targets. */
 export interface CommandTarget {
@@ -19,7 +20,7 @@ export function fillCommand(command: string, { node, region, address }: CommandT
   const values: Readonly<Record<string, string | undefined>> = { node, host, address, region };
   return command.replaceAll(/\{(node|host|address|region)\}/g, (_, key: string) => {
     const value = values[key] ?? "";
-    return /^[\w.:-]*$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`;
+    return value === "" ? "" : shell`${value}`;
   });
 }
 

@@ -2,7 +2,7 @@ import type { Meridian } from "@meridian/client";
 import { startOf } from "@meridian/connectors";
 import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
 import { hasCode, InputError } from "@meridian/input";
-import { formerBackendsPath, migrationRecordPath } from "@meridian/tree";
+import { formerBackendsPath, migrationRecordPath, shell } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { readRecord } from "./record.ts";
@@ -61,7 +61,7 @@ export async function refuseLateImport(
       "nothing was copied: " +
         `${at} was cut over from ${move.address} at ${when} and may contain newer values. ` +
         "Import to another path, " +
-        `or run \`meridian delete ${move.node}\` first to overwrite them`,
+        shell`or run \`meridian delete ${move.node}\` first to overwrite them`,
     );
   };
   // After this strict read, the region's copy shows at least as much of the same cluster.
@@ -97,8 +97,7 @@ async function movesAt(
     }
     const path = formerBackendsPath(at);
     const { text, stat } = await meridian.get(path, { consistency });
-    for (const address of text.split("\n"))
-      moves.push({ address, atMs: stat.mtimeMs, node: `'${path}'` });
+    for (const address of text.split("\n")) moves.push({ address, atMs: stat.mtimeMs, node: path });
   } catch (error) {
     // No migration can target an eventual zone or an invalid path.
     if (error instanceof InputError || hasCode(error, "BAD_PATH")) return moves;

@@ -11,7 +11,7 @@ import {
 } from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
-import { migrationRecordPath } from "@meridian/tree";
+import { migrationRecordPath, shell } from "@meridian/tree";
 import { unreachableCodes } from "@meridian/wire";
 
 import { refuseLateImport } from "./late-import.ts";
@@ -255,7 +255,7 @@ export async function recordFor(meridian: Meridian, move: Move): Promise<StoredR
     return undefined;
   }
   const { record } = stored;
-  const hint = `to start over, run \`meridian delete ${migrationRecordPath(to)}\``;
+  const hint = shell`to start over, run \`meridian delete ${migrationRecordPath(to)}\``;
   if (record.cutOverMs !== undefined) {
     const when = new Date(record.cutOverMs).toISOString();
     throw conflict(`${to} was cut over from ${record.source} at ${when}; ${hint}`);

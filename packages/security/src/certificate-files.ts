@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync, unwatchFile, watchFile } from "node:fs";
 import { identityOfPem, type IdentityRule, type RenewedTls, type Tls } from "@meridian/transport";
+import { shell } from "@meridian/zones";
 import { zookeeperNameOf } from "./zookeeper-name.ts";
 
 /** Paths of the TLS files of a client or server. */
@@ -90,7 +91,7 @@ export function concernsOf(
   }
   // Windows has no POSIX permission bits.
   if (process.platform !== "win32" && (statSync(key).mode & othersMask) !== 0) {
-    concerns.push(`${key} is world-readable; run \`chmod o= ${key}\``);
+    concerns.push(`${key} is world-readable; ` + shell`run \`chmod o= ${key}\``);
   }
   return concerns;
 }

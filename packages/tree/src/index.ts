@@ -227,6 +227,7 @@ export {
   quotasPath,
   regionTemplate,
   restrictsMore,
+  shell,
   strayTemplates,
   tablesPath,
   unmatchedHome,

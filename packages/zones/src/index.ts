@@ -94,6 +94,7 @@ export { type ChangedRange, concernsData, partedTemplates, planChange } from "./
 export { mayHold, restrictsMore } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
+export { shell } from "./shell.ts";
 export { strayTemplates } from "./template-shapes.ts";
 export { accessPath, accountsName, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 export {

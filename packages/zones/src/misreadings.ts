@@ -6,6 +6,7 @@
 import { parseCounter, parseJson } from "@meridian/merge";
 import type { Layout } from "./layout.ts";
 import { nameOf } from "./path.ts";
+import { shell } from "./shell.ts";
 
 /** The types of values that have a layout. */
 export type ValueType = "counter" | "set" | "map";
@@ -72,7 +73,7 @@ export function isPart(type: ValueType, node: TextNode, regions: readonly string
 
 /** The command with which an operator says that a root's children are no parts of it. */
 export function markingOf(type: ValueType, path: string): string {
-  return `\`meridian set ${path} '${emptyTexts[type]}'\``;
+  return shell`\`meridian set ${path} ${emptyTexts[type]}\``;
 }
 
 /** The refusal of a value that has the layout `found`, in a zone of the other layout. */
@@ -87,6 +88,7 @@ export function misplacedValue(
       ? `the ${type} at ${path} is stored in child znodes, but its zone keeps it in one: ` +
         `${anew}. If the children are no parts of it, run ${markingOf(type, path)}`
       : `the ${type} at ${path} is stored in one znode, but its zone keeps it in children: ` +
-        `${anew}. If that znode's data is no part of it, run \`meridian set ${path} ''\``;
+        `${anew}. ` +
+        shell`If that znode's data is no part of it, run \`meridian set ${path} ''\``;
   return { code: "UNSUPPORTED", message };
 }

@@ -4,6 +4,7 @@ import { expandPrefix, regionTemplate } from "./matcher.ts";
 import type { Ownership } from "./ownership.ts";
 import { parentOf } from "./path.ts";
 import { mayHold } from "./residency.ts";
+import { shell } from "./shell.ts";
 import { isSentTo, type Zone } from "./zone.ts";
 import type { ZoneTable } from "./zone-table.ts";
 
@@ -174,7 +175,7 @@ function liftedByTemplate(old: ZoneTable, path: string, after: Ownership): strin
       after.residency?.every((it) => mayHold(before, it)) !== true) ||
     (before.zone.edge === "none" && edge !== "none") ||
     (before.zone.acks !== undefined && acks === undefined);
-  const remedy = `run \`meridian zone put ${path}\` first`;
+  const remedy = shell`run \`meridian zone put ${path}\` first`;
   return isLifted ? `it would lose the protection of ${before.zone.prefix}: ${remedy}` : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { MeridianError, type OperationOptions } from "@meridian/wire";
-import type { ZoneSettings } from "@meridian/zones";
+import { shell, type ZoneSettings } from "@meridian/zones";
 import type { PlatformAccess } from "./access.ts";
 import { readZones } from "./zone-file.ts";
 import type { ZonePlan } from "./zone-plan.ts";
@@ -33,7 +33,7 @@ export async function awaitSwap(
   const backoff = context.backoff();
   const message =
     `${prefix} may still be in its old regions, which it leaves once the new ones have all data: ` +
-    `see \`meridian zone show ${prefix}\``;
+    shell`see \`meridian zone show ${prefix}\``;
   const unfinished = (cause?: unknown): never => {
     throw new MeridianError("UNKNOWN", message, { cause });
   };

@@ -7,6 +7,7 @@ import {
   type OperationOptions,
   refuseEmptyNames,
 } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 import type { PlatformAccess } from "./access.ts";
 import { askPlatform, awaitChange, causeOf, changePlatform } from "./platform-request.ts";
 
@@ -166,7 +167,7 @@ async function send(
 function inDoubt(prefix: string, cause: MeridianError): MeridianError {
   const message =
     `whether ${prefix} moves is not known (${cause.description}): ` +
-    `\`meridian zone show ${prefix}\` or zones.show() tells its home, and any move under way`;
+    shell`\`meridian zone show ${prefix}\` or zones.show() tells its home, and any move under way`;
   return new MeridianError("UNKNOWN", message, { cause });
 }
 

@@ -1,6 +1,6 @@
 import type { TopologySnapshot } from "@meridian/client";
 import { Directory, ownerOf } from "@meridian/client/rules";
-import { groupsPath, isWithin, systemPath } from "@meridian/tree";
+import { groupsPath, isWithin, shell, systemPath } from "@meridian/tree";
 
 /** Whether the checks write to a cluster, and read their writes back. */
 export interface ClusterCoverage {
@@ -32,7 +32,7 @@ export const skipped: Readonly<Record<"group" | "region" | "unchosen", string>> 
   group: "no zone is in a group",
   region:
     "the checks need a zone of their own there: " +
-    `run \`meridian zone put ${regionsPath}/{region} --home {region}\``,
+    shell`run \`meridian zone put ${regionsPath}/{region} --home {region}\``,
   unchosen: "another cluster was chosen",
 };
 

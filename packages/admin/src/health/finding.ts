@@ -1,3 +1,5 @@
+import { shell } from "@meridian/tree";
+
 /** The three answers of the health model. "unknown" must not be shown as either of the others. */
 export type Verdict = "good" | "bad" | "unknown";
 
@@ -103,8 +105,9 @@ export function ageOf(reportedMs: number): number {
 }
 
 /** The command line of a `meridian global` subcommand for a group. */
-export function groupCommand(verb: string, group: string): string {
-  return `meridian global ${verb}${group === "global" ? "" : ` --cluster ${group}`}`;
+export function groupCommand(verb: string, group: string, ...flags: readonly string[]): string {
+  const cluster = group === "global" ? [] : ["--cluster", group];
+  return shell`meridian global ${[verb, ...cluster, ...flags]}`;
 }
 
 /** Formats a duration, such as "42 s" or "7 min". */

@@ -1,3 +1,4 @@
+import { shell } from "@meridian/tree";
 import type { IZone } from "@meridian/wire";
 
 import { isGroup } from "../cluster-status.ts";
@@ -148,7 +149,7 @@ function takeover(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds): s
     clusters.find(({ name }) => name === root?.home);
   const hasHeir = holdersOf(zone, grounds).some(({ isLost }) => !isLost);
   return hasHeir && keeper?.isLost === false
-    ? `meridian zone move ${zone.prefix} --lost --yes`
+    ? shell`meridian zone move ${zone.prefix} --lost --yes`
     : "";
 }
 
@@ -169,6 +170,6 @@ function promotion(name: string, { fleet }: ZoneGrounds): string {
     const peers = voters.filter((voter) => voter.group === group);
     return isReachable && role !== "witness" && isMajority(peers, (peer) => peer.isReachable);
   });
-  const command = `${groupCommand("force-promote", name)} --accept-loss --region`;
-  return heir === undefined ? "" : `${command} ${heir.region}`;
+  if (heir === undefined) return "";
+  return groupCommand("force-promote", name, "--accept-loss", "--region", heir.region);
 }

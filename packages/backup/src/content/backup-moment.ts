@@ -6,6 +6,7 @@ import {
   type Jumps,
   parseStores,
   parseZones,
+  shell,
   shownAt,
   type StoreRecord,
   storesPath,
@@ -328,7 +329,7 @@ export class BackupMoment {
     const end = new Date(coveredMs).toISOString();
     throw this.#refusal(
       "does not cover that moment: try again if its agent still runs, or, for its last state of " +
-        `store ${name}, give --at ${end}`,
+        shell`store ${name}, give --at ${end}`,
     );
   }
 

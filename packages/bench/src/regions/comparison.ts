@@ -1,3 +1,5 @@
+import { shell } from "@meridian/tree";
+
 import { machine } from "../comparison/machine.ts";
 import { etcdProgram, findEtcd } from "../peers/etcd-program.ts";
 import { findZookeeper } from "../peers/zookeeper-programs.ts";
@@ -84,7 +86,7 @@ export function missingForRegions(columns: readonly Column[]): readonly string[]
   const peers = peersOf(columns).flatMap(([peer, found]) =>
     found.installed ? [] : `${found.reason}, or leave ${peer} out of --systems`,
   );
-  return network === undefined ? peers : [`--regions ${network}`, ...peers];
+  return network === undefined ? peers : [shell`--regions ${network}`, ...peers];
 }
 
 function peersOf(columns: readonly Column[]): readonly (readonly [PeerName, Installation])[] {

@@ -187,7 +187,8 @@ export class LocalPlatform implements AsyncDisposable {
     await until({ what, deadlineMs: readyMsMax, signal: this.#signal }, () => {
       return this.#control !== undefined || child.exitCode !== null ? true : undefined;
     });
-    if (this.#control === undefined) throw new Error(`meridian dev exited with ${child.exitCode}`);
+    if (this.#control === undefined)
+      throw new Error(`\`meridian dev\` exited with ${child.exitCode}`);
   }
 
   #onEvent(event: DevEvent): void {

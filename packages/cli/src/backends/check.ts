@@ -54,7 +54,7 @@ function notesOf(row: RegionBackend): readonly string[] {
   const waits = obstacle === "" ? "" : `, blocked: ${obstacle}`;
   return [
     reason && `${name}: ${reason}`,
-    authority === "meridian" && `meridian is the primary backend for ${root}`,
+    authority === "meridian" && `${authority} is the primary backend for ${root}`,
     successor && `${root} is switching to ${successor}${waits}`,
     held && `failover of ${root} is suspended until \`meridian backends release\``,
     lost > 0 && `${counted(lost, "value")} overwritten in ${name}; see \`meridian journal ls\``,

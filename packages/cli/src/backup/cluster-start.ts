@@ -12,6 +12,7 @@ import {
 } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
 import { globalCluster } from "@meridian/tree";
+import { shell } from "@meridian/zones";
 
 import { usageError } from "../failure/command-error.ts";
 import { failureOf } from "../failure/report.ts";
@@ -54,11 +55,11 @@ export async function chooseStart(
   all.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
   const states = zoneStates(all, typeof moment === "number" ? moment : Infinity);
   const { choice, later, missed } = await startOf(cluster, own, states, moment);
-  const catchUp = `\`meridian backup restore --to '${to}' --path ZONE\``;
+  const catchUp = shell`\`meridian backup restore --to ${to} --path ZONE\``;
   const [best] = missed;
   if (best !== undefined) {
-    const mirror = `start ${cluster} with --restore ${best.store.location}`;
-    const older = choice ? `with --restore ${location}` : "empty";
+    const mirror = shell`start ${cluster} with --restore ${best.store.location}`;
+    const older = choice ? shell`with --restore ${location}` : "empty";
     const remedy =
       `Unless that backup has a zone that must stay out of ${cluster}, ${mirror}. ` +
       `Otherwise start it ${older}, and run ${catchUp}`;
@@ -133,7 +134,7 @@ async function backupsBeside(
 /** A residency or a key may keep a node from a location, but only the operator knows that. */
 function unseenLocations(to: string, clusters: readonly string[]): OperatorError {
   const locations = clusters.map((cluster) => to.replaceAll(regionMark, cluster)).join(", ");
-  const flags = clusters.map((cluster) => `--without ${cluster}`).join(" ");
+  const flags = clusters.map((cluster) => shell`--without ${cluster}`).join(" ");
   const message =
     `this node can read no backups in ${locations}, which may have a later state. ` +
     `Give it access, or add ${flags} to start from its own location's state`;

@@ -7,6 +7,7 @@ import {
   replacementInWords,
 } from "@meridian/backup";
 import { durationText } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
@@ -124,7 +125,7 @@ export function checkLeft(what: string, { leftBy, asked, atMs }: Choice): void {
   if (asked !== Infinity) return note(fact);
   const remedy =
     "Give the location that has it, or restore the older state with " +
-    `--at ${new Date(atMs).toISOString()}`;
+    shell`--at ${new Date(atMs).toISOString()}`;
   throw new CommandError(exitCodes.partial, "INCOMPLETE", `${fact}. ${remedy}`);
 }
 

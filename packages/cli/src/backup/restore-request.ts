@@ -1,6 +1,7 @@
 import type { Moment } from "@meridian/backup";
 import { readTime } from "@meridian/input";
 import type { RestoreRequest } from "@meridian/server";
+import { shell } from "@meridian/zones";
 
 import { usageError } from "../failure/command-error.ts";
 import { momentOf, openLocation, regionMark } from "./source.ts";
@@ -36,6 +37,6 @@ export function restoreRequest(options: RestoreOptions, signal: AbortSignal): Re
 function sharedMomentOf(text: string | undefined): Moment {
   const { ms, isRelative } = readTime(text ?? "", { nowMs: Date.now() });
   if (ms === undefined || isRelative !== true) return momentOf(text);
-  const remedy = `give every node --at ${new Date(ms).toISOString()}`;
+  const remedy = shell`give every node --at ${new Date(ms).toISOString()}`;
   throw usageError(`--at "${text}" would be another moment at each node's start: ${remedy}`);
 }

@@ -33,6 +33,7 @@ import {
   switchMark,
   zonesPath,
 } from "@meridian/tree";
+import { shell } from "@meridian/zones";
 
 import { awaitWithdrawal, tellUnconfirmed } from "../access/withdrawal.ts";
 import type { DataOptions } from "../data/options.ts";
@@ -233,10 +234,10 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
 function refuseFormerStore(backups: readonly Backup[], path: string): void {
   const { store } = formerStores(backups).find((it) => it.path === path) ?? {};
   const lastMs = store === undefined ? undefined : momentsOf(backups, { store }).latestMs;
-  if (lastMs === undefined) return;
+  if (store === undefined || lastMs === undefined) return;
   const at = new Date(lastMs).toISOString();
   throw usageError(
-    `store ${store} does not exist at that moment: for its last state, give --at ${at}`,
+    shell`store ${store} does not exist at that moment: for its last state, give --at ${at}`,
   );
 }
 

@@ -1,6 +1,7 @@
 import type { KnownStore } from "@meridian/backup";
 import { InputError } from "@meridian/input";
 import { mayReplace, type StoreRestores } from "@meridian/migrate/restore";
+import { shell } from "@meridian/zones";
 
 import type { DataOptions } from "../data/options.ts";
 import { check, send } from "../fleet/store-sending.ts";
@@ -33,7 +34,7 @@ export async function confirmedSender(
     }
     note(
       `${create ? "creating" : "replacing all of"} store ${name}, ` +
-        `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
+        shell`as \`meridian store ${create ? ["create", "--from"] : "restore"}\` does`,
     );
     for (const it of content.warnings) note(`store ${name}: ${it}`);
     tellFaults([await send(target, content, options)]);

@@ -5,6 +5,7 @@ import { parseAddress, plainValue, readText, withoutScheme } from "@meridian/inp
 import type { TlsFiles } from "@meridian/security";
 import { readTopology } from "@meridian/server/topology";
 import { isLoopback } from "@meridian/transport/address";
+import { shell } from "@meridian/zones";
 import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
@@ -127,7 +128,7 @@ function contextFor(command: Command, asked: string, isNamed: boolean): Context 
   if (isLocalOnly || plansFleet(command)) return undefined;
   throw usageError(
     `the current context is ${current}, but this directory has a local platform. ` +
-      `Say which you mean, with --context ${current} or --topology ${localTopology} ` +
+      shell`Say which you mean, with --context ${current} or --topology ${localTopology} ` +
       "(or set MERIDIAN_CONTEXT or MERIDIAN_TOPOLOGY)",
   );
 }

@@ -1,5 +1,6 @@
 import type { LostValue } from "@meridian/client";
 import { line } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { present, withAdminOrSdk } from "../connection/admin-call.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -77,7 +78,7 @@ function storyOf(entry: LostValue): string {
       ? line`${region} deleted ${path} at ${isoTime(timeMs)}.\n`
       : line`${region} wrote ${dataText(data)} to ${path} at ${isoTime(timeMs)}.\n`,
     line`This write is not visible because ${causeOf(entry)}${at}.\n`,
-    line`To reapply it: meridian journal restore ${entry.id}\n`,
+    shell`To reapply it: meridian journal restore ${entry.id}\n`,
   ].join("");
 }
 

@@ -1,5 +1,6 @@
 import type { ChildList, Meridian, Receipt, Stat } from "@meridian/client";
 import { line, visibleLines } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -105,7 +106,7 @@ function noteGaps({ children, names, more, isMixed }: ChildList): void {
     if (withheld !== undefined) note(`cannot read ${name}: ${withheld}`);
   }
   if (isMixed) note("the children changed while they were listed, so the list is no snapshot");
-  if (more) note(`more results are available; continue with --after '${names.at(-1) ?? ""}'`);
+  if (more) note(shell`more results are available; continue with --after ${names.at(-1) ?? ""}`);
 }
 
 /** Implements `meridian sync`. */

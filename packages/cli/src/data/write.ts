@@ -1,5 +1,6 @@
 import type { Meridian, Receipt, Written } from "@meridian/client";
 import { hasCode, line } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -145,15 +146,18 @@ async function printWritten(
 export function noteProvisional({ id, servedBy: { region } }: Receipt): void {
   if (id === undefined) return;
   note(`${region} is cut off from the zone's home; this write is provisional until it reconnects`);
-  note(`check its outcome with: meridian receipts ${id} --region ${region}`);
+  note(shell`check its outcome with: meridian receipts ${id} --region ${region}`);
 }
 
 /** Rethrows a delete error, adding advice if the node belongs to the zone table. */
 function adviseOnZone(error: unknown): never {
   const { exitCode, code, message } = failureOf(error);
-  const [refusal, path] = /"(.+)" belongs to the zone table.*$/.exec(message) ?? [];
-  if (path === undefined) throw error;
-  const advice = `nothing was deleted; delete its zone first: see \`meridian zone show ${path}\``;
+  const [refusal, named] = /(".+") belongs to the zone table.*$/.exec(message) ?? [];
+  if (named === undefined) throw error;
+  // The message has the path as JSON, and shortens a long one.
+  const path = named.endsWith('…"') ? "PATH" : String(JSON.parse(named));
+  const show = shell`meridian zone show ${path}`;
+  const advice = `nothing was deleted; delete its zone first: see \`${show}\``;
   throw new CommandError(exitCode, code, `${refusal}; ${advice}`, { cause: error });
 }
 

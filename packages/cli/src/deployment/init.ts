@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import { fleetTemplate } from "@meridian/fleet/deployment";
 import { type Fleet, parseFleet } from "@meridian/fleet/file";
 import { ConfigError, counted, listOf } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -32,7 +33,8 @@ export function init(file: string, choice: InitChoice): ExitCode {
   const hosts = hostsByNode(starter, choice);
   if (hosts === undefined) {
     writeFileSync(file, starter.text);
-    note(`${file} written; fill in your addresses, then run \`meridian fleet check ${file}\``);
+    const check = shell`meridian fleet check ${file}`;
+    note(`${file} written; fill in your addresses, then run \`${check}\``);
     return exitCodes.ok;
   }
   const placement = { hosts, isTrial: choice.trial === true };

@@ -1,5 +1,6 @@
 import { styleText } from "node:util";
 import type { DevEvent, LocalBackend } from "@meridian/devnet";
+import { shell } from "@meridian/zones";
 
 import { table } from "../output/table.ts";
 
@@ -41,11 +42,11 @@ export function backendCommands(backends: readonly LocalBackend[], command: stri
 function nativeWrite({ system, address }: LocalBackend): string {
   switch (system) {
     case "etcd":
-      return `etcdctl --endpoints ${address} put /app/hello world`;
+      return shell`etcdctl --endpoints ${address} put /app/hello world`;
     case "zookeeper":
       // The platform runs Debian's package, which does not put the client on the PATH.
-      return `/usr/share/zookeeper/bin/zkCli.sh -server ${address} create /app/hello hi`;
+      return shell`/usr/share/zookeeper/bin/zkCli.sh -server ${address} create /app/hello hi`;
     case "consul":
-      return `consul kv put -http-addr ${address} app/hello world`;
+      return shell`consul kv put -http-addr ${address} app/hello world`;
   }
 }

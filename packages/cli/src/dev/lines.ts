@@ -1,5 +1,6 @@
 import type { DevEvent } from "@meridian/devnet";
 import { describeHolder, visibleLines } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 /** Formats an event as a human-readable line, or returns undefined if it is not shown. */
 export function lineOf(event: DevEvent): string | undefined {
@@ -52,7 +53,7 @@ function exitLine(event: Extract<DevEvent, { event: "process-exited" }>): string
   const why = event.message === undefined ? "" : `: ${event.message}`;
   const next =
     event.restartInMs === undefined
-      ? `; it stays down until you run \`meridian chaos restart ${event.process}\``
+      ? shell`; it stays down until you run \`meridian chaos restart ${event.process}\``
       : `; restarting in ${event.restartInMs} ms, see ${event.log}`;
   return `Process ${event.process} ${how}${why}${next}`;
 }

@@ -4,6 +4,7 @@ import { styleText } from "node:util";
 import type { DevEvent } from "@meridian/devnet";
 import { parseAddress } from "@meridian/input";
 import type { TierName } from "@meridian/server/topology";
+import { shell } from "@meridian/zones";
 
 import { commandCertificates } from "../connection/certificates.ts";
 import { backendCommands, backendRows } from "./backend-lines.ts";
@@ -128,7 +129,7 @@ function suggestions({
     : ["status", "set /global/flags/dark-mode on --create --region us-west"];
   const choice = isDefault(topology)
     ? []
-    : [`  ${styleText("cyan", `export MERIDIAN_TOPOLOGY=${topology}`)}`];
+    : [`  ${styleText("cyan", shell`export MERIDIAN_TOPOLOGY=${topology}`)}`];
   if (backends.length > 0) {
     return [
       ...choice,
@@ -148,20 +149,22 @@ function suggestions({
     ...Object.values(doors)
       .slice(0, 1)
       .flatMap(({ etcd, zookeeper }) => [
-        `  ${styleText("cyan", `etcdctl --endpoints ${etcd}${shown(tls)} put /hello world`)}`,
+        `  ${styleText("cyan", etcdWrite(etcd, tls))}`,
         // With TLS, zkCli.sh would need Java keystores.
         ...(tls === undefined
-          ? [`  ${styleText("cyan", `zkCli.sh -server ${zookeeper} ls /`)}`]
+          ? [`  ${styleText("cyan", shell`zkCli.sh -server ${zookeeper} ls /`)}`]
           : []),
       ]),
   ];
 }
 
-/** Returns etcdctl's TLS flags, or "" without TLS. */
-function shown(tls: Ready["tls"]): string {
-  if (tls === undefined) return "";
-  const [authority, certificate, key] = [tls.authority, tls.certificate, tls.key].map((path) =>
-    relative("", path),
-  );
-  return ` --cacert ${authority} --cert ${certificate} --key ${key}`;
+function etcdWrite(door: string, tls: Ready["tls"]): string {
+  return shell`etcdctl --endpoints ${[door, ...shown(tls)]} put /hello world`;
+}
+
+/** Returns etcdctl's TLS flags, or none without TLS. */
+function shown(tls: Ready["tls"]): readonly string[] {
+  if (tls === undefined) return [];
+  const files = { "--cacert": tls.authority, "--cert": tls.certificate, "--key": tls.key };
+  return Object.entries(files).flatMap(([flag, path]) => [flag, relative("", path)]);
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus } from "@meridian/admin";
 import { isInGroup, ownerOf } from "@meridian/client/rules";
+import { shell } from "@meridian/zones";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
@@ -56,7 +57,7 @@ export async function forcePromote(
     const message =
       `all data of ${missed.join(", ")} may be lost, in the mirrors too: ` +
       `the voters in ${region} have not applied a change of home. Bring another site back, or ` +
-      `save what can still be read and add ${missed.map((it) => `--without ${it}`).join(" ")}`;
+      `save what can still be read and add ${missed.map((it) => shell`--without ${it}`).join(" ")}`;
     throw new CommandError(exitCodes.partial, "INCOMPLETE", message);
   }
   const { incarnation, members } = await withChannel(asked.address, (channel) =>

@@ -7,6 +7,7 @@ import {
 } from "@meridian/backup";
 import { counted, escapeJson } from "@meridian/input";
 import type { IStore } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -90,7 +91,7 @@ export async function create(
     const present = await presentStores(meridian);
     // The servers refuse this too, but only after the source was read, and as BAD_ARGUMENTS.
     if (present.some((it) => it.name === name && it.state === "removed")) {
-      const remedy = `run \`meridian store rm ${name} --delete-data\` first`;
+      const remedy = shell`run \`meridian store rm ${name} --delete-data\` first`;
       const message = `store ${name} is removed, and keeps its data: ${remedy}`;
       throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
     }

@@ -1,6 +1,7 @@
 import { counted, durationText, retentionText } from "@meridian/input";
 import { doorlessHome } from "@meridian/tree";
 import type { Encodable, IStore, IStoreData, IStoreFacts, IStoresResponse } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
@@ -223,10 +224,10 @@ async function printConnection(store: IStore): Promise<void> {
 
 /** The command with which the protocol's own client reaches a store. */
 function connectionOf({ protocol, endpoints, hasTls, noClientCerts }: IStore): string {
-  if (protocol !== "etcd") return `zkCli.sh -server ${endpoints.join()}`;
-  const own = noClientCerts ? "" : " --cert CLIENT.pem --key CLIENT.key";
-  const files = hasTls ? ` --cacert CA.pem${own}` : "";
-  return `etcdctl --endpoints ${endpoints.join()}${files}`;
+  if (protocol !== "etcd") return shell`zkCli.sh -server ${endpoints.join()}`;
+  const own = noClientCerts ? [] : ["--cert", "CLIENT.pem", "--key", "CLIENT.key"];
+  const files = hasTls ? ["--cacert", "CA.pem", ...own] : [];
+  return shell`etcdctl --endpoints ${[endpoints.join(), ...files]}`;
 }
 
 /** A store in JSON output. */

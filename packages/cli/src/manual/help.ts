@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 
 import { nearest } from "@meridian/input";
+import { shell } from "@meridian/zones";
 import type { Command } from "commander";
 
 import { usageError } from "../failure/command-error.ts";
@@ -29,7 +30,7 @@ export async function help(program: Command, words: readonly string[]): Promise<
   if (command !== program) {
     command.outputHelp();
     const pages = command.parent === program ? manual.find(command.name()) : [];
-    for (const { name } of pages) note(`the manual has a page on this: meridian help ${name}`);
+    for (const { name } of pages) note(shell`the manual has a page on this: meridian help ${name}`);
     return;
   }
   const [name = "", anchor] = words.join("-").toLowerCase().split("#");
@@ -86,7 +87,7 @@ function markdownOf(manual: Manual, page: Page, anchor: string | undefined): str
   const meant = nearest(anchor, sections.keys());
   const advice =
     meant === undefined
-      ? `\`meridian help ${page.name}\` shows the whole page`
+      ? shell`\`meridian help ${page.name}\` shows the whole page`
       : `did you mean ${page.name}#${meant}?`;
   throw usageError(`${page.name} has no section ${anchor}; ${advice}`);
 }

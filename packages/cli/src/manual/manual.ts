@@ -1,6 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, posix, sep } from "node:path";
 
+import { shell } from "@meridian/zones";
+
 /** A Markdown file of the package. */
 export interface Page {
   /** What `meridian help` takes: the path below `docs` or the root, without README and `.md`. */
@@ -58,7 +60,7 @@ export class Manual {
     if (!this.#has(file)) return `${file} in Meridian's source repository`;
     const page = pageAt(file.endsWith(".md") ? file : posix.join(file, "README.md"));
     if (!this.find(page.name).some((it) => it.file === page.file)) return join(this.root, file);
-    return `meridian help ${page.name}${anchor === undefined ? "" : `#${anchor}`}`;
+    return shell`meridian help ${anchor === undefined ? page.name : `${page.name}#${anchor}`}`;
   }
 
   #has(file: string): boolean {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ConsistencyScore, Coverage, Violation } from "@meridian/admin";
 import { startChecks } from "@meridian/fleet";
 import { globalCluster, groupsPath } from "@meridian/tree";
+import { shell } from "@meridian/zones";
 
 import type { Output } from "../command/options.ts";
 import { accessTo } from "../connection/fleet-access.ts";
@@ -37,7 +38,7 @@ export async function check(choice: CheckChoice, output: Output): Promise<ExitCo
     if (zones.policyOf(`${groupsPath}/${cluster}`).home !== cluster) {
       throw usageError(
         `${cluster} accepts no writes while no zone is in a group: ` +
-          `run \`meridian zone put PREFIX --home ${cluster}\` first`,
+          shell`run \`meridian zone put PREFIX --home ${cluster}\` first`,
       );
     }
   }

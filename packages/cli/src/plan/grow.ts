@@ -6,6 +6,7 @@ import {
   type Trend,
 } from "@meridian/fleet/growth";
 import { bytesOf, counted } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import type { Output } from "../command/options.ts";
 import { accessTo } from "../connection/fleet-access.ts";
@@ -75,7 +76,9 @@ function boundsOf(limits: readonly string[]): Bounds {
       if (isKnown && /^\d+(\.\d+)?$/.test(value)) return [measure, Number(value)];
       const bytes = inBytes.includes(measure) ? bytesOf(value) : undefined;
       if (bytes !== undefined) return [measure, bytes];
-      throw usageError(`--limit ${limit}: expected MEASURE=NUMBER, with ${measures.join(", ")}`);
+      throw usageError(
+        shell`--limit ${limit}: ` + `expected MEASURE=NUMBER, with ${measures.join(", ")}`,
+      );
     }),
   );
 }

@@ -13,11 +13,12 @@ export function section(
 
 /**
  * Breaks a sentence between words into lines of `width`. Without a width, it stays one line.
+ * A command in backticks is never broken, so that it can be pasted.
  * `wrapAnsi` would normalize the Unicode of a path in the sentence, and so name another znode.
  */
 export function wrapped(text: string, width: number | undefined, indent: string = ""): string {
   const lines: string[] = [];
-  for (const word of visible(text).split(" ")) {
+  for (const word of visible(text).match(wordOrCommand) ?? []) {
     const last = lines.at(-1);
     if (last === undefined) lines.push(word);
     else if (stringWidth(`${last} ${word}`) > (width ?? Infinity)) lines.push(indent + word);
@@ -25,3 +26,6 @@ export function wrapped(text: string, width: number | undefined, indent: string 
   }
   return `${lines.join("\n")}\n`;
 }
+
+/** Matches up to the next space that is outside a command. A quoted word may contain backticks. */
+const wordOrCommand = /(?<=^| )(?:`(?:meridian|etcdctl) (?:\\'|'[^']*'|[^`'\\])*`|[^ ])*/g;

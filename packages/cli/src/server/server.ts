@@ -11,6 +11,7 @@ import {
   type SingleNodeOptions,
 } from "@meridian/server/config";
 import type { ServerReport } from "@meridian/server/process";
+import { shell } from "@meridian/zones";
 
 import { type RestoreOptions, restoreRequest } from "../backup/restore-request.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -62,10 +63,10 @@ export function runSingleNode(
   const config = singleNode(options);
   const onStarted = (): void => {
     if (!process.stderr.isTTY) return;
-    const at = config.advertise === defaultAddress ? "" : ` --endpoints ${config.advertise}`;
+    const at = config.advertise === defaultAddress ? [] : ["--endpoints", config.advertise];
     process.stderr.write(
       `Meridian is serving on ${config.advertise}; its data is in ${config.data}.\nTry: ` +
-        `meridian put /hello world${at}; meridian get /hello${at}\n`,
+        shell`meridian put /hello ${["world", ...at]}; meridian get ${["/hello", ...at]}\n`,
     );
   };
   return runNodes([config], { restore, onStarted });

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { replaceFile } from "@meridian/input";
 import { createSecretToken, readSecretTokens, type SecretToken } from "@meridian/security";
 import { isIdentityPart } from "@meridian/transport";
+import { shell } from "@meridian/zones";
 
 import type { Output } from "../command/options.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -31,7 +32,7 @@ export async function create(
   if (tokens.some((token) => token.name === name)) {
     throw usageError(
       `${file} already has a bearer token for ${name}; ` +
-        `revoke it with \`meridian token rm ${name}\``,
+        shell`revoke it with \`meridian token rm ${name}\``,
     );
   }
   const { text, kept } = createSecretToken({ name, groups, from: new Date(), days });

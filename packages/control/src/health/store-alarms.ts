@@ -5,6 +5,7 @@ import type {
   IStoreReport,
   IZoneBackup,
 } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 import { sizeText } from "./size-text.ts";
 
 /** What can be wrong with a store, most severe first. */
@@ -132,7 +133,7 @@ function full({ name, data }: Evidence): Finding {
   const { refusingQuotaAbove: path } = data;
   if (path !== "") {
     const cause = `store ${name} refuses growth, because the quota on ${path} has no room`;
-    const remedy = `delete data below it, or raise it with \`meridian quota set ${path}\``;
+    const remedy = shell`delete data below it, or raise it with \`meridian quota set ${path}\``;
     return { level: "bad", cause, remedy };
   }
   if (data.growthRefusal === "") return undefined;
@@ -158,8 +159,10 @@ function tightest({ bytes, quotaBytes, nodes, quotaNodes }: QuotaUse) {
 }
 
 function quotaRemedy(name: string, use: QuotaUse): string {
-  const command = tightest(use).isBytes ? `store set ${name} --quota SIZE` : "quota set";
-  return `delete data, or raise its quota with \`meridian ${command}\``;
+  const command = tightest(use).isBytes
+    ? shell`meridian store set ${name} --quota SIZE`
+    : "meridian quota set";
+  return `delete data, or raise its quota with \`${command}\``;
 }
 
 function torn({ name, data }: Evidence): Finding {
@@ -181,7 +184,7 @@ function backup({ name, data }: Evidence): Finding {
 
 function uncompacted({ name, data }: Evidence): Finding {
   if (data === undefined) return undefined;
-  const set = `\`meridian store set ${name} --auto-compaction-retention 1h\``;
+  const set = shell`\`meridian store set ${name} --auto-compaction-retention 1h\``;
   if (data.hasDroppedRevisions) {
     const cause = `store ${name} loses old revisions for lack of space`;
     const remedy = `compact it more often, as with ${set}, or raise \`limits.historyBytes\``;
@@ -198,7 +201,7 @@ function uncompacted({ name, data }: Evidence): Finding {
 
 function doorDown({ name, doors, isWhole }: Evidence): Finding {
   if (isWhole && doors.length === 0) {
-    const remedy = `choose one of \`doors.ports\` with \`meridian store set ${name} --port\``;
+    const remedy = shell`choose one of \`doors.ports\` with \`meridian store set ${name} --port\``;
     return { level: "bad", cause: `store ${name} has no door`, remedy };
   }
   const down = doors.filter(({ state }) => state === "down");

@@ -4,6 +4,7 @@ import {
   faultOfVoters,
   globalCluster,
   type GroupVoter,
+  shell,
   zonesPath,
 } from "@meridian/tree";
 import {
@@ -101,7 +102,7 @@ export class GroupChanges {
     const ofZones = zones.flatMap(({ prefix, home, moving, copiedBy, stores = {} }) => {
       if (moving?.to === group) return `${prefix} is moving to ${group}: cancel that move first`;
       if (home === group) {
-        const command = `meridian zone move ${prefix} --to HOME`;
+        const command = shell`meridian zone move ${prefix} --to HOME`;
         return `${prefix} has its home in ${group}: run \`${command}\` first`;
       }
       if (force || copiedBy?.includes(group) !== true) return [];

@@ -14,7 +14,7 @@ import {
   type IZoneMove,
   MeridianError,
 } from "@meridian/wire";
-import { zoneAt, type ZoneEntry, zonesWith } from "@meridian/zones";
+import { shell, zoneAt, type ZoneEntry, zonesWith } from "@meridian/zones";
 import { keepingAcks } from "./move-copies.ts";
 import { type HomedZone, movableZone, refused } from "./move-refusal.ts";
 import { takeBack } from "./move-run.ts";
@@ -172,7 +172,7 @@ function lostZone(
   });
   const known = zoneAt(settled, prefix);
   if (known?.consistency === "strict") {
-    const command = `meridian global force-promote --cluster ${groupOf(known)}`;
+    const command = shell`meridian global force-promote --cluster ${groupOf(known)}`;
     const remedy = `if it has lost its quorum, see \`${command}\``;
     throw refused(`${prefix} is strict, and its group fails over by itself: ${remedy}`);
   }
@@ -205,7 +205,8 @@ async function bestCopy(
   if (to === "" && best.copy.isTorn) {
     throw refused(
       `${best.region} has the best mirror of ${prefix}, but was resyncing ${home} and may have ` +
-        `half of a multi: wait for ${home}, or accept that with \`--to ${best.region}\``,
+        `half of a multi: wait for ${home}, or ` +
+        shell`accept that with \`--to ${best.region}\``,
     );
   }
   const wanted = to === "" ? best : found.find(({ region }) => region === to);
@@ -237,7 +238,7 @@ function refuseSilentHolders(
   const message =
     `acknowledged writes of ${prefix} may be only in ${silent.join(", ")}, where no complete ` +
     "mirror responds: try again when one does, or accept their loss with " +
-    `\`meridian zone put ${prefix} --acks async\``;
+    shell`\`meridian zone put ${prefix} --acks async\``;
   throw new MeridianError("REGION_UNAVAILABLE", message);
 }
 

@@ -1,5 +1,6 @@
 import { type Clock, sleep } from "@meridian/serving";
 import { blocked, MeridianError } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
 
 /** A zone, its old and new home, and a client for querying them. */
@@ -50,7 +51,7 @@ export async function approach(
     const sinceMs = clock.nowMs();
     const old = await asked.copy(from, prefix, untilMs);
     if (old.backend !== "") {
-      const remedy = `run \`meridian backends switch meridian --region ${from}\` first`;
+      const remedy = shell`run \`meridian backends switch meridian --region ${from}\` first`;
       throw new MeridianError(
         "BAD_ARGUMENTS",
         `${old.backend} is the primary backend there: ${remedy}`,

@@ -3,6 +3,7 @@ import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/t
 import { blocked, MeridianError, missing } from "@meridian/wire";
 import {
   regionTemplate as template,
+  shell,
   unmatchedRegion,
   zoneAt,
   type ZoneEntry,
@@ -72,7 +73,8 @@ export function checkQuotas(tree: Tree, { prefix, home }: HomedZone): void {
     if (parted === undefined || !isHere(path)) continue;
     throw refused(
       `the quota on ${path} would not cover ${parted} in another home: ` +
-        `run \`meridian quota rm ${path}\` first, and set a quota for each zone after the move`,
+        shell`run \`meridian quota rm ${path}\` first, ` +
+        "and set a quota for each zone after the move",
     );
   }
 }

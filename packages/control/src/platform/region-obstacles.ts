@@ -8,7 +8,7 @@ import {
   zonesPath,
   ZoneTable,
 } from "@meridian/tree";
-import { regionTemplate as template, zoneAt, type ZoneEntry } from "@meridian/zones";
+import { regionTemplate as template, shell, zoneAt, type ZoneEntry } from "@meridian/zones";
 import { uncopied } from "./move-copies.ts";
 
 /** The platform as seen by the cluster that stores the tables. */
@@ -87,7 +87,8 @@ export function adviceFor(zone: ZoneEntry, region: string, others: readonly stri
       "or widen its --residency and move it"
     );
   }
-  return `${lives}: run \`meridian zone move ${zone.prefix} --to ${to}\` first`;
+  const command = shell`meridian zone move ${zone.prefix} --to ${to}`;
+  return `${lives}: run \`${command}\` first`;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { defaultDeadlineMs, sleep } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
-import { isPrivate, isTenant, type StoreRecord, storesPath } from "@meridian/tree";
+import { isPrivate, isTenant, shell, type StoreRecord, storesPath } from "@meridian/tree";
 import {
   blocked,
   type Encodable,
@@ -324,7 +324,8 @@ function meant(
   const record = named(table, name);
   if (!storeId || record.id === storeId) return record;
   const message = `store ${name} is another store by now, and is unchanged`;
-  throw new MeridianError("BAD_VERSION", `${message}: see \`meridian store show ${name}\``);
+  const command = shell`meridian store show ${name}`;
+  throw new MeridianError("BAD_VERSION", `${message}: see \`${command}\``);
 }
 
 /** The id of the store that a restore creates. It differs from that of its content. */

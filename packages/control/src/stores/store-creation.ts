@@ -8,7 +8,7 @@ import {
   type Tree,
 } from "@meridian/tree";
 import { type IStore, MeridianError, missing } from "@meridian/wire";
-import { prefixesBelow, unmatchedRegion, type ZoneChange } from "@meridian/zones";
+import { prefixesBelow, shell, unmatchedRegion, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 import { formerStores, portHolders, unfinishedIn } from "./former-stores.ts";
@@ -120,7 +120,7 @@ function revivedBy(
   if (other === undefined) return met[0];
   throw refused(
     `the removed ${other.protocol} store ${other.name} keeps its data at ${other.root}: ` +
-      `run \`meridian store rm ${other.name} --delete-data\` first`,
+      shell`run \`meridian store rm ${other.name} --delete-data\` first`,
   );
 }
 

@@ -14,6 +14,7 @@ import {
   quotasPath,
   settingsAt,
   settingsOf,
+  shell,
   type ZoneChange,
   type ZoneEntry,
   type ZoneSettings,
@@ -90,7 +91,9 @@ export function undone(record: StoreRecord, fault: string): StoreRecord {
 
 /** Why a new store cannot have a root. Only a store without content may serve what is there. */
 export function hasDataAlready(root: string, hasContent: boolean): string {
-  const remedy = hasContent ? "choose another root" : `delete it, or serve it with --root ${root}`;
+  const remedy = hasContent
+    ? "choose another root"
+    : shell`delete it, or serve it with --root ${root}`;
   return `${root} has data already: ${remedy}`;
 }
 

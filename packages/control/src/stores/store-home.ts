@@ -5,6 +5,7 @@ import {
   contentIdOf,
   faultOfOrder,
   isWithin,
+  shell,
   type StoreRecord,
   storeMark,
   storesPath,
@@ -118,7 +119,7 @@ export class StoreHome {
     const backend = member.backendIn?.(root);
     const mark = `${root}/${switchMark}`;
     const { cluster } = member.place;
-    const remedy = `run \`meridian backends switch meridian --region ${cluster}\` first`;
+    const remedy = shell`run \`meridian backends switch meridian --region ${cluster}\` first`;
     if (backend !== undefined) throw blocked(`${backend} has the data of store ${name}: ${remedy}`);
     if (member.tree.stat(mark)?.czxid)
       throw blocked(`the servers need the name ${mark}: delete that znode first`);

@@ -1,5 +1,6 @@
 import type { StoreRecord } from "@meridian/tree";
 import { blocked } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import { allows, type NodeDoors } from "./node-doors.ts";
 
@@ -32,7 +33,9 @@ export function choosePort(
     .sort((a, b) => countAt(b) - countAt(a) || a - b);
   if (free !== undefined) return free;
   const old = table.find(({ state, port }) => state === "deleted" && countAt(port) > 0);
-  const reuse = old ? `, or use --port ${old.port} once no program of ${old.name} dials it` : "";
+  const reuse = old
+    ? shell`, or use --port ${old.port} once no program of ${old.name} dials it`
+    : "";
   throw blocked(`all ports for stores are taken (${all}): widen \`doors.ports\`${reuse}`);
 }
 

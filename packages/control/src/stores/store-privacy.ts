@@ -1,4 +1,11 @@
-import { admitsAll, type ContentSource, isPrivate, nameOf, type StoreRecord } from "@meridian/tree";
+import {
+  admitsAll,
+  type ContentSource,
+  isPrivate,
+  nameOf,
+  shell,
+  type StoreRecord,
+} from "@meridian/tree";
 import { blocked, type IStore } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import { rootOf } from "./store-creation.ts";
@@ -53,7 +60,8 @@ export function refuseExposure(
   if (strangers === undefined) return;
   throw blocked(
     `the source is private, but store ${name} admits ${strangers}: give it the source's ` +
-      `clients with \`meridian store set ${name}\` first, or ${acceptOpen(name)}`,
+      shell`clients with \`meridian store set ${name}\` first, or ` +
+      acceptOpen(name),
   );
 }
 
@@ -74,7 +82,7 @@ function strangersIn(target: StoreRecord, source: ContentSource): string | undef
 
 /** The remedy that lets a restore open its content. */
 export function acceptOpen(name: string): string {
-  return `add --accept-open to \`meridian store restore ${name}\``;
+  return shell`add --accept-open to \`meridian store restore ${name}\``;
 }
 
 /**

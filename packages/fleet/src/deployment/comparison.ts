@@ -7,6 +7,7 @@ import {
 } from "@meridian/server/config";
 import { baseName } from "@meridian/server/topology";
 import type { IDoorsResponse, IStore, ITopologyResponse } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 
 import { type Difference, differences } from "./differences.ts";
 import { type Fleet, nodeConfig } from "./fleet.ts";
@@ -124,7 +125,7 @@ function compareStores(
   found.unapplied.push(...configs.flatMap((config) => unappliedStores(config, stores)));
   for (const { name, state } of stores) {
     if (names.has(name) || state === "removed" || state === "deleting") continue;
-    const remedy = `add it, or run \`meridian store rm ${name}\``;
+    const remedy = shell`add it, or run \`meridian store rm ${name}\``;
     found.undeclared.push(`store ${name}: it is not in the file; ${remedy}`);
   }
 }

@@ -1,6 +1,7 @@
 import { dirname, resolve } from "node:path/posix";
 
 import { allocatorEnvironment } from "@meridian/server/process";
+import { shell } from "@meridian/zones";
 
 import {
   checkMount,
@@ -157,7 +158,7 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
  */
 function probesOf({ config: { metrics } }: Container): object {
   // The kubelet does not expand $(NODE) in a probe when the value comes from a field.
-  const command = ["sh", "-c", `exec meridian fleet ready ${fleetPath} --node "$NODE"`];
+  const command = ["sh", "-c", shell`exec meridian fleet ready ${fleetPath} --node "$NODE"`];
   const timing = { periodSeconds: 5, timeoutSeconds: 20, failureThreshold: startProbes };
   const startupProbe = { exec: { command }, ...timing };
   if (metrics === undefined || metrics.certificates === "required") {

@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { hostname } from "node:os";
 
 import { InputError } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import { parseDomainName } from "./domain-name.ts";
 
@@ -51,11 +52,11 @@ function read(word: string, domain: string): ZoneServer {
   const isInside = name.endsWith(`.${domain}`);
   if (isInside && addresses.length === 0) {
     throw new InputError(
-      `--nameserver ${name} is inside ${domain}, so it needs an address: ${name}=IP`,
+      shell`--nameserver ${name} is inside ${domain}, so it needs an address: ${name}=IP`,
     );
   }
   if (!isInside && addresses.length > 0) {
-    throw new InputError(`--nameserver ${name} is outside ${domain}; omit its address`);
+    throw new InputError(shell`--nameserver ${name} is outside ${domain}; omit its address`);
   }
   return { name, addresses };
 }

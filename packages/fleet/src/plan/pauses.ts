@@ -1,3 +1,5 @@
+import { shell } from "@meridian/zones";
+
 /** Why a group takes no writes. `group` is undefined for the global tier. */
 export type GroupPause =
   | { readonly kind: "election"; readonly ms: number }
@@ -31,13 +33,13 @@ export function repairOf(pause: Pause): { readonly command?: string; readonly ad
     case "election":
       return {};
     case "leadership-held":
-      return { command: `meridian global release${clusterFlag(pause.group)}` };
+      return { command: shell`meridian global ${["release", ...clusterFlag(pause.group)]}` };
     case "no-quorum": {
-      const flags = `--accept-loss --region ${pause.region}${clusterFlag(pause.group)}`;
-      return { command: `meridian global force-promote ${flags}` };
+      const flags = ["--accept-loss", "--region", pause.region, ...clusterFlag(pause.group)];
+      return { command: shell`meridian global force-promote ${flags}` };
     }
     case "home-lost":
-      return { command: `meridian zone move ${pause.prefix} --lost --yes` };
+      return { command: shell`meridian zone move ${pause.prefix} --lost --yes` };
     case "no-site":
       return restoring("no site with data is left", "one");
     case "no-holder":
@@ -71,8 +73,8 @@ export function repairOf(pause: Pause): { readonly command?: string; readonly ad
   }
 }
 
-function clusterFlag(group: string | undefined): string {
-  return group === undefined ? "" : ` --cluster ${group}`;
+function clusterFlag(group: string | undefined): readonly string[] {
+  return group === undefined ? [] : ["--cluster", group];
 }
 
 function restoring(cause: string, cluster: string): { readonly advice: string } {

@@ -1,6 +1,6 @@
 import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
-import { layoutOf, nameOf, parentOf, typeOfValue, zonesPath } from "@meridian/zones";
+import { layoutOf, nameOf, parentOf, shell, typeOfValue, zonesPath } from "@meridian/zones";
 import { tableOf } from "./zones.ts";
 
 /** The most counters that a refusal names. */
@@ -30,7 +30,7 @@ export async function withoutForeignShares(
     const reason =
       `skipped${others === 0 ? "" : ` with ${others} more`}: the counter would read 0, because ` +
       "the backup has it in child znodes. Delete it, run " +
-      `\`meridian zone put ${path} --consistency eventual --conflict lww\`, and restore again`;
+      shell`\`meridian zone put ${path} --consistency eventual --conflict lww\`, and restore again`;
     return { path, reason };
   });
   return { nodes: nodes.filter((node) => !hidden.has(node)), refused };

@@ -8,6 +8,7 @@ import {
   nameOf,
   type Ownership,
   parentOf,
+  shell,
   typeOfValue,
   type ZoneTable,
 } from "@meridian/zones";
@@ -110,7 +111,7 @@ function refusalsOf(hidden: readonly Value[]): Readable["refused"] {
     const skipped = others === 0 ? "skipped" : `skipped with ${others} more`;
     const reason =
       `${skipped}: ${misreadings[type]}, because ${changeOf(before)}. Run ` +
-      `\`meridian zone put ${path} ${flagsOf(before)}\`, then restore again`;
+      shell`\`meridian zone put ${path} ${flagsOf(before)}\`, then restore again`;
     return { path, reason };
   });
 }
@@ -119,7 +120,7 @@ function warningOf({ before }: Value): string {
   return (
     `a counter, set or map that is restored here is refused when it is used, because ` +
     `${changeOf(before)}. Plain znodes are not affected. For each such value, delete its PATH, ` +
-    `run \`meridian zone put PATH ${flagsOf(before)}\`, and restore again`
+    shell`run \`meridian zone put PATH ${flagsOf(before)}\`, and restore again`
   );
 }
 
@@ -130,9 +131,10 @@ function changeOf(before: Ownership): string {
 }
 
 /** The flags of `zone put` for a zone with the backup's layout. */
-function flagsOf(before: Ownership): string {
+function flagsOf(before: Ownership): readonly string[] {
   const { consistency, conflict, home } = before;
-  if (consistency === "strict") return "--consistency strict";
-  if (consistency === "regional") return `--consistency regional --home ${home}`;
-  return `--consistency eventual --conflict ${layoutOf(before) === "whole" ? conflict : "lww"}`;
+  if (consistency === "strict") return ["--consistency", "strict"];
+  if (consistency === "regional") return ["--consistency", "regional", "--home", String(home)];
+  const policy = layoutOf(before) === "whole" ? String(conflict) : "lww";
+  return ["--consistency", "eventual", "--conflict", policy];
 }

@@ -10,6 +10,7 @@ import {
   isWithin,
   joinPath,
   parentOf,
+  shell,
   tablesPath,
 } from "@meridian/tree";
 
@@ -51,7 +52,7 @@ async function refuseMissingRules(
     return;
   throw new InputError(
     `access rules protected ${ruled.path}, but this platform has none: grant some, or restore ` +
-      `them with --path ${accessPath} first, or add --accept-open`,
+      shell`them with --path ${accessPath} first, or add --accept-open`,
   );
 }
 

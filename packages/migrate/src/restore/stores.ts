@@ -8,7 +8,7 @@ import type {
 } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
-import { isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
+import { isWithin, parentOf, shell, type StoreRecord, storesPath } from "@meridian/tree";
 import type { Unrestored } from "./table.ts";
 import { homeToName, restoreStoreZone } from "./store-zone.ts";
 
@@ -203,14 +203,14 @@ export function anotherStore(name: string): InputError {
   return new InputError(
     `the backup's data is not that of the present store ${name}, but of an earlier one: ` +
       "to replace all that the store has, run " +
-      `\`meridian store restore ${name} --from LOCATION --from-store ${name}\``,
+      shell`\`meridian store restore ${name} --from LOCATION --from-store ${name}\``,
   );
 }
 
 function refuseRemoved(store: KnownStore | undefined): void {
   if (store?.state !== "removed") return;
   const { name, protocol, root } = store;
-  const command = `meridian store create ${name} --protocol ${protocol} --root ${root}`;
+  const command = shell`meridian store create ${name} --protocol ${protocol} --root ${root}`;
   throw new InputError(`store ${name} is removed: run \`${command}\` first`);
 }
 

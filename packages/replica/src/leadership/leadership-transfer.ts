@@ -5,6 +5,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { type Clock, every, sleep } from "@meridian/serving";
+import { shell } from "@meridian/tree";
 import type { RaftMembership } from "../membership/membership.ts";
 import type { Replica } from "../replica.ts";
 
@@ -60,7 +61,7 @@ export class LeadershipTransfer {
     if (begun === "held") {
       const message = `leadership is held by a site that does not include ${target}`;
       const { cluster } = this.#replica.tree;
-      const advice = `release it first (meridian global release --cluster ${cluster})`;
+      const advice = shell`release it first (meridian global release --cluster ${cluster})`;
       throw new MeridianError("CHANGE_REFUSED", `${message}: ${advice}`, { hint: begun });
     }
     if (begun !== "started") {

@@ -21,6 +21,7 @@ import {
   silentMs,
   type TopologyNode,
 } from "@meridian/serving";
+import { shell } from "@meridian/tree";
 import { LeaderNews } from "../leadership/leader-news.ts";
 import type { RecentLeader } from "../leadership/recent-leader.ts";
 import { currentTopology } from "./current-topology.ts";
@@ -328,7 +329,7 @@ export class RaftMembership implements MembershipHandlers {
     const { leader = "" } = this.#replica.soft;
     if (!found.voters.includes(leader)) {
       const message = `the leader ${leader} is not in site ${group}`;
-      const command = `meridian global transfer --cluster ${this.#replica.tree.cluster}`;
+      const command = shell`meridian global transfer --cluster ${this.#replica.tree.cluster}`;
       const advice = `transfer the leadership there first (${command})`;
       return { kind: "refused", reason: "held", message: `${message}: ${advice}` };
     }

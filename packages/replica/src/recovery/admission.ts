@@ -4,6 +4,7 @@ import { type Encodable, type IMeetResponse, type IPeerHello, MeetOutcome } from
 import { generationOf } from "@meridian/wire/member-name";
 import { Delays, saysDeparted, saysSuperseded } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
+import { shell } from "@meridian/tree";
 
 /** The dependencies of `BirthCheck`. */
 export interface AdmissionOptions {
@@ -53,7 +54,7 @@ export class AdmissionError extends Error {
   constructor(node: NodeId, loss: string) {
     super(
       `[WIPED] ${loss}. It cannot rejoin under this name. Remove it and add ` +
-        `it under a new one: \`meridian member remove ${node}\`, then ` +
+        shell`it under a new one: \`meridian member remove ${node}\`, then ` +
         "`meridian member add NAME --address HOST:PORT`",
     );
     this.loss = loss;

@@ -2,6 +2,7 @@ import { dirname, resolve } from "node:path";
 
 import { ConfigError, readText, type Remark } from "@meridian/input";
 import { errorIn, readDocument } from "@meridian/input/document";
+import { shell } from "@meridian/zones";
 
 import { doorMistakes } from "./safety/door-mistakes.ts";
 import { placeholderMistakes } from "./safety/placeholders.ts";
@@ -40,7 +41,7 @@ export function readNodeConfig(file: string): NodeConfig {
   const text = readText(file);
   // Every fleet file has this key, and no node configuration does.
   if (/^(?:platform|\s*"platform")\s*:/m.test(text)) {
-    const command = `\`meridian server --fleet ${file} --node NAME\``;
+    const command = shell`\`meridian server --fleet ${file} --node NAME\``;
     const message = `this is a fleet file; run one of its nodes with ${command}`;
     throw new ConfigError(file, [{ line: 1, column: 1, path: "", message }]);
   }

@@ -1,4 +1,5 @@
 import { type Retention, retentionText } from "@meridian/input";
+import { shell } from "@meridian/zones";
 
 import type { NodeConfig } from "./node-config.ts";
 import type { ZoneConfig } from "./settings.ts";
@@ -50,11 +51,11 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
   protocol: { usual: "" },
   root: { usual: "" },
   home: { usual: "" },
-  port: { usual: "", flags: (port) => `--port ${port}` },
-  quotaBytes: { usual: "0", flags: (_, it) => `--quota ${it.quotaBytes ?? "none"}` },
+  port: { usual: "", flags: (port) => shell`--port ${port}` },
+  quotaBytes: { usual: "0", flags: (_, it) => shell`--quota ${it.quotaBytes ?? "none"}` },
   allow: {
     usual: "not set",
-    flags: (names, it) => (it.allow ? `--allow ${quoted(names)}` : "--allow-all"),
+    flags: (names, it) => (it.allow ? shell`--allow ${names}` : "--allow-all"),
   },
   ownTls: {
     usual: "false",
@@ -62,34 +63,34 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
   },
   noClientCerts: {
     usual: "false",
-    flags: (_, it) => `--client-certs ${it.noClientCerts ? "none" : "required"}`,
+    flags: (_, it) => shell`--client-certs ${it.noClientCerts ? "none" : "required"}`,
   },
   plainText: { usual: "false", flags: (_, it) => `--${it.plainText ? "" : "no-"}plain-text` },
   deletionProtection: {
     usual: "false",
     flags: (_, it) => `--${it.deletionProtection ? "" : "no-"}deletion-protection`,
   },
-  strictReads: { usual: "owner", flags: (where) => `--strict-reads ${where}` },
-  progressMs: { usual: "600000", flags: (ms) => `--watch-progress ${ms}ms` },
+  strictReads: { usual: "owner", flags: (where) => shell`--strict-reads ${where}` },
+  progressMs: { usual: "600000", flags: (ms) => shell`--watch-progress ${ms}ms` },
   autoCompaction: {
     usual: "off",
     flags: (text, { autoCompaction: { retentionRevisions: count } = {} }) =>
       count
-        ? `--auto-compaction-mode revision --auto-compaction-retention ${count}`
-        : `--auto-compaction-retention ${text === "off" ? 0 : text}`,
+        ? shell`--auto-compaction-mode revision --auto-compaction-retention ${count}`
+        : shell`--auto-compaction-retention ${text === "off" ? 0 : text}`,
   },
   sasl: { usual: "false", flags: (_, it) => (it.sasl ? "--sasl" : "--no-sasl") },
   superUser: {
     usual: "not set",
-    flags: (user, it) => (it.superUser ? `--super-user ${quoted(user)}` : "--no-super-user"),
+    flags: (user, it) => (it.superUser ? shell`--super-user ${user}` : "--no-super-user"),
   },
   superDigest: {
     usual: "not set",
     flags: (_, it) => (it.superDigest ? "--super-digest USER:HASH" : "--no-super-digest"),
   },
-  percentMax: { usual: "none", flags: (cap) => `--max-share ${cap}` },
-  connectionsMax: { usual: "none", flags: (cap) => `--max-connections ${cap}` },
-  watchesMax: { usual: "none", flags: (cap) => `--max-watches ${cap}` },
+  percentMax: { usual: "none", flags: (cap) => shell`--max-share ${cap}` },
+  connectionsMax: { usual: "none", flags: (cap) => shell`--max-connections ${cap}` },
+  watchesMax: { usual: "none", flags: (cap) => shell`--max-watches ${cap}` },
 };
 
 /** Describes where existing stores differ from a file's, and the commands that mend it. */
@@ -122,16 +123,15 @@ function unappliedOf(desired: DesiredStore, there: RunningStore): readonly strin
   const told = (some: readonly Mismatch[], remedy: string): readonly string[] =>
     some.length === 0 ? [] : [[...some.map(inWords), remedy].join("; ")];
   const settable = all.filter(flagsOf);
-  const flags = [...new Set(settable.flatMap((it) => flagsOf(it)?.split(/ (?=--allow-all)/)))].join(
-    " ",
-  );
+  const flags = new Set(settable.flatMap((it) => flagsOf(it)?.split(/ (?=--allow-all$)/)));
+  const set = [shell`meridian store set ${name}`, ...flags].join(" ");
   const moved = all.filter(({ key }) => key === "home");
   const fixed = all.filter((it) => !settable.includes(it) && !moved.includes(it));
   return [
     ...told(fixed, "no command changes that: correct the file, or create another store"),
-    ...told(moved, `run \`meridian store move ${name} --to ${desired.home}\``),
+    ...told(moved, shell`run \`meridian store move ${name} --to ${desired.home ?? "HOME"}\``),
     // One command sets them all, since some are valid only together.
-    ...told(settable, `run \`meridian store set ${name} ${flags}\``),
+    ...told(settable, `run \`${set}\``),
   ];
 }
 
@@ -160,9 +160,4 @@ function inWords({ key, wanted, found }: Mismatch): string {
   // The hash of a password stays out of logs.
   if (key === "superDigest") return "superDigest is not the file's";
   return `${key} is ${found}, but the file specifies ${wanted}`;
-}
-
-/** Quotes a word for a shell, if it needs that. */
-function quoted(word: string): string {
-  return /^[\w,.:/@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

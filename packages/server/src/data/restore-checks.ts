@@ -1,7 +1,7 @@
 import type { Manifest, Moment } from "@meridian/backup";
 import { OperatorError } from "@meridian/input";
 import { platformOf, type Tree } from "@meridian/tree";
-import { isSentTo } from "@meridian/zones";
+import { isSentTo, shell } from "@meridian/zones";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -23,7 +23,7 @@ export function spentRestore(cluster: string, fact: string, next: number): Opera
   const message =
     `${fact}, and --restore counts only once. If other members of ${cluster} have their data, ` +
     "remove --restore. To restore again, and lose all writes after the backup, check its other " +
-    `flags and give every node --incarnation ${next}`;
+    shell`flags and give every node --incarnation ${next}`;
   return new OperatorError("INCOMPLETE", message);
 }
 
@@ -60,10 +60,10 @@ export function checkMirrors(
   const regions = [...new Set(later.map(({ region }) => region))];
   const [best] = regions;
   if (best === undefined) return;
-  const flags = regions.map((region) => `--without ${region}`).join(" ");
+  const flags = regions.map((region) => shell`--without ${region}`).join(" ");
   const message =
     `the mirror of ${cluster} in ${best} is newer than ${manifest.id}, and would lose its later ` +
-    `writes. Restore from \`meridian backup create --region ${best} --to DIRECTORY\`, ` +
+    shell`writes. Restore from \`meridian backup create --region ${best} --to DIRECTORY\`, ` +
     `or add ${flags} to give them up`;
   throw new OperatorError("INCOMPLETE", message);
 }

@@ -26,6 +26,7 @@ import {
   nextIncarnation,
   quotasPath,
   sequenceGap,
+  shell,
   type SnapshotRecord,
   Tree,
   unconfirmedPath,
@@ -187,12 +188,12 @@ function emptiedRanges(
   const ranges = new UnmergedRanges(cluster, [tree.holding.zones, tier], tree.regions);
   const roots = ranges.rootsIn(recordsOfTree(tree));
   const refused = [...roots].filter((path) => !without.includes(path));
-  const catchUp = `\`meridian backup restore --to ${store.location} --path ZONE\``;
+  const catchUp = shell`\`meridian backup restore --to ${store.location} --path ZONE\``;
   if (refused.length > 0) {
     const what =
       `${manifest.id} has data that a home wrote in ${refused.join(", ")}, where the platform ` +
       "has an eventual zone now, so the regions would never agree on it";
-    const flags = refused.map((path) => `--without ${path}`).join(" ");
+    const flags = refused.map((path) => shell`--without ${path}`).join(" ");
     const advice = `Add ${flags} to start without that data, and bring it back with ${catchUp}`;
     throw new OperatorError("INCOMPLETE", `${what}. ${advice}`);
   }
@@ -304,7 +305,7 @@ function checkZones(
   const refused = own.filter(({ path }) => !without.includes(path));
   if (refused.length > 0) {
     const lacks = refused.map((lack) => lackInWords(lack, manifest.region)).join("; and ");
-    const flags = refused.map(({ path }) => `--without ${path}`).join(" ");
+    const flags = refused.map(({ path }) => shell`--without ${path}`).join(" ");
     const advice = `Restore ${cluster} from a backup that has all its zones, or add ${flags}`;
     throw new OperatorError("INCOMPLETE", `${manifest.id} lacks ${lacks}. ${advice}`);
   }

@@ -5,6 +5,7 @@ import {
   globalCluster,
   parseZones,
   platformOf,
+  shell,
   type Tree,
   zonesPath,
   type ZoneTable,
@@ -50,7 +51,7 @@ export async function awaitTable(
   const { cluster } = keeper;
   const need = `the restore of ${clusterOf(config)} needs the zone table of ${cluster}`;
   const remedy =
-    `start ${cluster}, or add --without ${cluster} to go by the backup's zones and access ` +
+    shell`start ${cluster}, or add --without ${cluster} to go by the backup's zones and access ` +
     "rules, which may be outdated";
   const tls = await certificatesOf(config, log);
   const channels = new Channels(tls);

@@ -2,7 +2,7 @@ import { votersOf } from "@meridian/consensus";
 import { readSurvivor } from "@meridian/replica";
 import { systemClock } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
-import { platformOf } from "@meridian/tree";
+import { platformOf, shell } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -100,6 +100,6 @@ function lost(
     `${what}: ${region} ${has} up to index ${index}. ` +
       "Start all nodes of the cluster with an empty data directory and --restore. " +
       `If there is no backup, ${source}: ` +
-      `\`meridian backup create --region ${where} --to DIRECTORY\``,
+      shell`\`meridian backup create --region ${where} --to DIRECTORY\``,
   );
 }

@@ -12,6 +12,7 @@ import {
 } from "@meridian/backup";
 import { diagnose, durationText, OperatorError } from "@meridian/input";
 import { eraOf } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -140,7 +141,7 @@ async function announce(
   } catch (cause) {
     const what = `the restore cannot be recorded in ${store.location}: ${diagnose(cause).message}`;
     if (chosen === undefined) {
-      const flag = `--incarnation ${beginning.incarnation}`;
+      const flag = shell`--incarnation ${beginning.incarnation}`;
       const advice =
         "Grant write access to it, or start all nodes with " +
         `${flag} and use a higher value next time`;

@@ -1,4 +1,4 @@
-import { accessPath, quote } from "@meridian/zones";
+import { accessPath, quote, shell } from "@meridian/zones";
 import type { AccessOperation, Command, NodeOperation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import type { Znode } from "../nodes/znode.ts";
@@ -71,7 +71,7 @@ export function refuseLockout(
   const who = identities.length === 0 ? "you, a caller without an identity" : identities.join(", ");
   const message =
     `these access rules would lock out ${who}: grant yourself admin on ${accessPath} first, ` +
-    `for example with \`meridian access grant '${writer}' / --verbs all\`, or force the ` +
+    shell`for example with \`meridian access grant ${writer} / --verbs all\`, or force the ` +
     "change";
   return { code: "BAD_ARGUMENTS", message, hint: lockoutHint };
 }

@@ -1,4 +1,4 @@
-import { isWithin, joinPath, quote, tablesPath } from "@meridian/zones";
+import { isWithin, joinPath, quote, shell, tablesPath } from "@meridian/zones";
 import { refuseWrite } from "../access/access-check.ts";
 import { issuedIn } from "../access/tenants.ts";
 import { formerBackendsPath } from "../authority/move-records.ts";
@@ -73,5 +73,5 @@ function isBookkeeping({ protocol, root }: StoreRecord, path: string): boolean {
 }
 
 function howToDelete({ name }: StoreRecord): string {
-  return `delete the store with \`meridian store rm ${name} --delete-data\``;
+  return shell`delete the store with \`meridian store rm ${name} --delete-data\``;
 }

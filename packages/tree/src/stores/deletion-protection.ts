@@ -1,4 +1,4 @@
-import { isWithin } from "@meridian/zones";
+import { isWithin, shell } from "@meridian/zones";
 import type { NodeOperation } from "../command.ts";
 import type { StoreRecord } from "./store-record.ts";
 
@@ -8,7 +8,7 @@ export function protectionAgainst(
   { name, deletionProtection }: Pick<StoreRecord, "name" | "deletionProtection">,
 ): string | undefined {
   if (deletionProtection !== true) return undefined;
-  const remedy = `run \`meridian store set ${name} --no-deletion-protection\` first`;
+  const remedy = shell`run \`meridian store set ${name} --no-deletion-protection\` first`;
   return `store ${name} is protected from deletion, and cannot ${action}: ${remedy}`;
 }
 
