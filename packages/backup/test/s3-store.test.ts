@@ -215,6 +215,23 @@ test.each([
   expect(requests.filter(({ method }) => method === "GET")).toHaveLength(1 + answers);
 });
 
+test.each<[string, number, Answer]>([
+  ["silence", 1, () => undefined],
+  ["a reset", 1, (response) => void response.destroy()],
+  ["a gateway's 504", 1, (response) => void response.writeHead(504).end()],
+  ["a gateway's 503", 1, (response) => void response.writeHead(503).end()],
+  ["503 SlowDown", 0, error(503, "SlowDown")],
+  ["429", 0, error(429, "TooManyRequests")],
+])("after %s, %i writes may still arrive", async (_, count, fault) => {
+  await s3(ok, fault, ok);
+  withKeys();
+  const store = await openStore("s3://copies", { silenceMs: 500 });
+  const onAbandoned = vi.fn<() => void>();
+  await store.write("a", content, onAbandoned);
+  await store.write("a", content, onAbandoned);
+  expect(onAbandoned).toHaveBeenCalledTimes(count);
+});
+
 test("the agent hears of a failure after two retries", async () => {
   await s3(ok, error(503, "SlowDown"));
   withKeys();

@@ -27,7 +27,7 @@ export function mountedStore(store: BackupStore, deviceOf: DeviceOf = deviceOnDi
   };
   return {
     location: store.location,
-    write: (name, content) => checked(() => store.write(name, content)),
+    write: (...file) => checked(() => store.write(...file)),
     read: (name) => checked(() => store.read(name)),
     delete: (name) => checked(() => store.delete(name)),
     list: () => checked(() => store.list()),

@@ -221,10 +221,10 @@ export class PartAgent {
     const [fleet] = await Promise.all([list.look(), this.#warnOfTypo(client)]);
     const refusal = refusePlainText(options, fleet);
     if (refusal !== undefined) throw refusal;
-    const write: BackupStore["write"] = async (name, content) => {
+    const write: BackupStore["write"] = async (...file) => {
       // An agent that was replaced still finishes its own backup.
       if (!(await claim.isHeld())) over.abort();
-      await tenure.store.write(name, content);
+      await tenure.store.write(...file);
     };
     const source = { part: this.part, fleet, client, store: { ...tenure.store, write } };
     return await backUpPart(world, source, {

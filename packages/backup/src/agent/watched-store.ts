@@ -37,7 +37,7 @@ export function watchedStore(
   };
   return {
     location,
-    write: (name, content) => watched(() => store.write(name, content)),
+    write: (...file) => watched(() => store.write(...file)),
     read: (name) => watched(() => store.read(name)),
     delete: (name) => watched(() => store.delete(name)),
     list: () => watched(() => store.list()),

@@ -39,6 +39,8 @@ function isPartOf(id: string, name: string): boolean {
   const isBelow = name.startsWith(`${id}/`);
   return (
     isBelow &&
-    /^(?:manifest\.json|\d+\.jsonl\.gz)(?:(?:\.\w{8})?\.part)?$/.test(name.slice(id.length + 1))
+    /^(?:manifest(?:\.\d+)?\.json|\d+\.jsonl\.gz)(?:(?:\.\w{8})?\.part)?$/.test(
+      name.slice(id.length + 1),
+    )
   );
 }

@@ -199,6 +199,19 @@ export interface Manifest {
   readonly lost?: "missing" | "damaged";
 }
 
+/**
+ * The name of a manifest's copy. Copies are numbered from 1, and the highest counts. A backup has
+ * one only if an abandoned write may still replace `manifest.json` with an earlier state.
+ */
+export function copyName(number: number): string {
+  return `manifest.${number}.json`;
+}
+
+/** The number of the manifest's copy that has this name, or 0 for any other file. */
+export function copyNumber(name: string): number {
+  return Number(/^manifest\.(\d+)\.json$/.exec(name)?.[1] ?? 0);
+}
+
 /** Decodes a segment, or returns undefined if its digest does not match. */
 export function unpacked(
   content: Buffer,

@@ -4,6 +4,8 @@ import { SealedError } from "../store/sealed-store.ts";
 import { type BackupStore, isOwnFolder } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
 import {
+  copyName,
+  copyNumber,
   type Manifest,
   type NodeRecord,
   type Segment,
@@ -44,23 +46,37 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   const paths = await store.list();
   for (const path of paths) {
     const [id = "", name = ""] = path.split("/");
-    if (!/^(?:manifest\.json|\d+\.jsonl\.gz)$/.test(name)) continue;
+    if (!/^(?:manifest(?:\.\d+)?\.json|\d+\.jsonl\.gz)$/.test(name)) continue;
     files.getOrInsert(id, []).push(name);
   }
   const found: Manifest[] = [];
   for (const [id, names] of files) {
-    const content = await store.read(`${id}/manifest.json`).catch((error: unknown) => {
-      // Another program's file of that name is not encrypted with the backups' key.
-      if (isOwnFolder(id) || names.length > 1) throw error;
-      return undefined;
-    });
-    const segments = names.filter((name) => name !== "manifest.json");
-    const lost = content === undefined ? "missing" : "damaged";
-    const manifest = parse(content) ?? (await rebuiltManifest(store, id, segments, lost));
+    const manifest = await manifestIn(store, id, names);
     if (manifest !== undefined) found.push(manifest);
   }
   const restores = new Restores(paths);
   return found.map((it) => withRecord(it, restores));
+}
+
+/** Reads the manifest of a folder with these files. Returns undefined if it holds no backup. */
+async function manifestIn(
+  store: BackupStore,
+  id: string,
+  names: readonly string[],
+): Promise<Manifest | undefined> {
+  const content = await store.read(`${id}/manifest.json`).catch((error: unknown) => {
+    // Another program's file of that name is not encrypted with the backups' key.
+    if (isOwnFolder(id) || names.length > 1) throw error;
+    return undefined;
+  });
+  const manifest = parse(content);
+  if (manifest === undefined) {
+    const segments = names.filter((name) => name.endsWith(".gz"));
+    return await rebuiltManifest(store, id, segments, content ? "damaged" : "missing");
+  }
+  const copy = names.reduce((highest, name) => Math.max(highest, copyNumber(name)), 0);
+  if (copy === 0 || manifest.isDeleted === true) return manifest;
+  return parse(await store.read(`${id}/${copyName(copy)}`)) ?? manifest;
 }
 
 /** Adds `recordedIncarnation`. No node starts from a subtree, so its location has no records. */

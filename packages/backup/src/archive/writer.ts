@@ -4,6 +4,7 @@ import type { Inventory, Position } from "@meridian/client";
 import { Survey } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import {
+  copyName,
   digestOf,
   earliestOf,
   type Lack,
@@ -44,7 +45,12 @@ export interface WriterOptions extends Pick<
   readonly beforeRetry?: ((error: unknown) => Promise<void>) | undefined;
 }
 
-/** Writes a backup, segment by segment. Flushed transactions survive a later failure. */
+/**
+ * Writes a backup, segment by segment. Flushed transactions survive a later failure.
+ *
+ * A write that the store has abandoned may still arrive, so nothing newer may depend on its name.
+ * After such a write, the changes go on in a new segment, and the manifest in a new copy.
+ */
 export class BackupWriter {
   readonly #store: BackupStore;
   readonly #options: WriterOptions;
@@ -64,6 +70,10 @@ export class BackupWriter {
   #coverage: Pick<Manifest, "coveredMs" | "savedIndexes"> = {};
   /** The last segment, if it can still be appended to. */
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
+  /** The number of the last segment that was begun. */
+  #segmentNumber = 0;
+  /** The number of the copy that is written with the manifest, or 0 if it needs none. */
+  #copyNumber = 0;
 
   constructor(store: BackupStore, options: WriterOptions) {
     const { path, region, isPart, isLeaderless, platform, incarnations = {}, random } = options;
@@ -197,13 +207,14 @@ export class BackupWriter {
     if (this.#manifest.openUntilMs === undefined) await this.#describe({});
     const { segments, isWhole, id } = this.#manifest;
     const before = this.#open;
-    const number = segments.length + (before === undefined ? 1 : 0);
+    this.#open = undefined;
+    if (before === undefined) this.#segmentNumber += 1;
     const packed = this.#packer.pack(transactions);
     // After the snapshot, a backup runs for days and mostly writes little.
     if (isWhole) this.#packer.release();
     const content = before === undefined ? packed : Buffer.concat([before.content, packed]);
     const segment: Segment = {
-      name: `${String(number).padStart(6, "0")}.jsonl.gz`,
+      name: `${String(this.#segmentNumber).padStart(6, "0")}.jsonl.gz`,
       sha256: digestOf(content),
       bytes: content.byteLength,
       kind: isWhole ? "changes" : "snapshot",
@@ -211,10 +222,11 @@ export class BackupWriter {
       fromMs: earliestOf(transactions, before?.segment.fromMs ?? first.timeMs),
       toMs: last.timeMs,
     };
-    await this.#write(`${id}/${segment.name}`, content);
+    let isOpen = isWhole && content.byteLength < changesBytesMax;
+    await this.#write(`${id}/${segment.name}`, content, () => (isOpen = false));
     this.#waiting = [];
     this.#waitingBytes = 0;
-    this.#open = isWhole && content.byteLength < changesBytesMax ? { segment, content } : undefined;
+    if (isOpen) this.#open = { segment, content };
     const others = before === undefined ? segments : segments.slice(0, -1);
     await this.#describe({ segments: [...others, segment], untilMs: last.timeMs });
     // Only a later bookmark covers the last of these transactions.
@@ -250,16 +262,23 @@ export class BackupWriter {
     const text = `${JSON.stringify(manifest, undefined, 2)}\n`;
     // A snapshot is whole only once its manifest says so. Until then a failure discards it.
     this.#manifest = { ...manifest, isWhole: this.#manifest.isWhole };
-    await this.#write(`${manifest.id}/manifest.json`, Buffer.from(text));
+    await this.#writeManifest(manifest.id, Buffer.from(text));
     this.#manifest = manifest;
     this.#dueMs = nowMs + (this.#options.idleMs ?? idleMsDefault);
   }
 
-  async #write(name: string, content: Buffer): Promise<void> {
+  async #writeManifest(id: string, content: Buffer): Promise<void> {
+    const number = this.#copyNumber;
+    const moveOn = (): void => void (this.#copyNumber = number + 1);
+    await this.#write(`${id}/manifest.json`, content, number === 0 ? moveOn : undefined);
+    if (number > 0) await this.#write(`${id}/${copyName(number)}`, content, moveOn);
+  }
+
+  async #write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void> {
     const { beforeRetry } = this.#options;
     for (;;) {
       try {
-        return await this.#store.write(name, content);
+        return await this.#store.write(name, content, onAbandoned);
       } catch (error) {
         if (beforeRetry === undefined || !this.#manifest.isWhole) throw error;
         await beforeRetry(error);

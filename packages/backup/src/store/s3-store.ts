@@ -39,6 +39,8 @@ interface Failure extends Error {
  * Stores backups in an S3-compatible store. The AWS SDK finds and renews credentials, and reads the
  * region and endpoint from the environment and the profile. This class does its own retries,
  * because the SDK stops retrying once the response headers arrive.
+ *
+ * Writes carry no condition: some compatible stores ignore `If-Match`, and others always refuse it.
  */
 export class S3Store implements BackupStore {
   readonly location: string;
@@ -57,11 +59,16 @@ export class S3Store implements BackupStore {
     this.#client = newClient(Math.min(options.silenceMs ?? silenceMsDefault, socketMsMax));
   }
 
-  async write(name: string, content: Buffer): Promise<void> {
+  async write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void> {
     // Object Lock buckets require a checksum, and every compatible store supports MD5.
     const checksum = createHash("md5").update(content).digest("base64");
     const object = { ...this.#placeOf(name), Body: content, ContentMD5: checksum };
-    await this.#retried(() => this.#client.send(new PutObjectCommand(object)));
+    await this.#retried(() =>
+      this.#client.send(new PutObjectCommand(object)).catch((error: Failure) => {
+        if (!isRejection(error)) onAbandoned?.();
+        throw error;
+      }),
+    );
   }
 
   read(name: string): Promise<Buffer | undefined> {
@@ -187,6 +194,11 @@ function unlessMissing(error: Failure): undefined {
 
 function isResponse({ $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {
   return status >= 300;
+}
+
+/** Whether a request is known to have no effect. After a gateway's 5xx, it may still be queued. */
+function isRejection({ name, $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {
+  return name === "SlowDown" || (status >= 300 && status < 500);
 }
 
 function mayPass({ name, $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {

@@ -26,8 +26,8 @@ export function sealedStore(store: BackupStore, key: Buffer | undefined): Backup
     location: store.location,
     list: () => store.list(),
     delete: (name) => store.delete(name),
-    write: (name, content) =>
-      store.write(name, key === undefined ? content : seal(key, name, content)),
+    write: (name, content, onAbandoned) =>
+      store.write(name, key === undefined ? content : seal(key, name, content), onAbandoned),
     async read(name) {
       const content = await store.read(name);
       return content === undefined ? undefined : open(key, name, content);

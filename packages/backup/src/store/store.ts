@@ -2,8 +2,12 @@
 export interface BackupStore {
   /** Human-readable location of the store. */
   readonly location: string;
-  /** Writes a whole file, replacing any file of that name. */
-  write(name: string, content: Buffer): Promise<void>;
+  /**
+   * Writes a whole file, replacing any file of that name. `onAbandoned` is called for each attempt
+   * whose outcome is unknown, even if a retry succeeds. Such an attempt may still arrive at any
+   * time, and replace what has been written to that name since.
+   */
+  write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void>;
   /** Reads a file, or returns undefined if it does not exist. */
   read(name: string): Promise<Buffer | undefined>;
   /** Deletes a file, if it exists. */
