@@ -12,7 +12,6 @@ import { accessPath, parentOf, permission, permits } from "@meridian/tree";
 import { forEachInFlight } from "./in-flight.ts";
 import { guardedAncestors } from "./restore/ancestors.ts";
 import { closingRoots } from "./restore/authentication.ts";
-import { withoutForeignShares } from "./restore/foreign-shares.ts";
 import { atPresentHomes } from "./restore/homes.ts";
 import { withAcceptedEntries } from "./restore/refused-entries.ts";
 import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
@@ -98,11 +97,10 @@ export async function restoreBackup(
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
   const data = zones.nodes.filter((node) => !isBookkeeping(node));
-  const shares = await withoutForeignShares(
+  const values = await keepingRootsUnset(
     meridian,
     data.filter((node) => !left.has(node.path)),
   );
-  const values = await keepingRootsUnset(meridian, shares.nodes);
   const others = await withStoreQuotas(meridian, values.nodes);
   const accepted = await withAcceptedEntries(meridian, others);
   const rules = await restoreRulesFirst(meridian, accepted.nodes, choices);
@@ -120,7 +118,7 @@ export async function restoreBackup(
     unchanged:
       zones.unchanged + rules.unchanged + rest.unchanged + zones.nodes.length - data.length,
     refused: [
-      ...[homes, zones, { refused }, shares, values].flatMap((it) => it.refused),
+      ...[homes, zones, { refused }, values].flatMap((it) => it.refused),
       ...rest.refused.map(withAclRemedy),
     ],
     kept,

@@ -1,4 +1,4 @@
-import type { NodeRecord, RestoreResult } from "@meridian/backup";
+import { exactOf, type NodeRecord, type RestoreResult } from "@meridian/backup";
 import { parseCounter, parseJson } from "@meridian/tree";
 import {
   conflictOf,
@@ -43,22 +43,18 @@ const namedMax = 100;
 /**
  * Withholds the counters, sets and maps that would read as 0 or empty, because their zone had
  * another layout in the backup. Nodes that may as well be plain stay, and each such zone is named.
- * The recipes refuse a value among them.
+ * The recipes refuse a value among them. `then` is the backup's zone table, if it has one.
  */
 export function inReadableLayouts(
   nodes: readonly NodeRecord[],
-  [then, now]: readonly [ZoneTable, ZoneTable],
+  [then, now]: readonly [ZoneTable | undefined, ZoneTable],
   regions: readonly string[],
 ): Readable {
   const values = new Map<string, Value>();
-  for (const { path, data = "" } of nodes) {
-    const before = then.ownership(path);
-    const after = now.ownership(path);
-    if (data === "" || layoutOf(before) === layoutOf(after)) continue;
-    const node = { path, text: Buffer.from(data, "base64").toString(), before, after };
-    const value = layoutOf(before) === "whole" ? wholeValue(node) : spreadValue(node, regions);
-    if (value !== undefined && then.ownership(value.root).zone === before.zone)
-      values.set(path, value);
+  for (const node of nodes) {
+    const value = then && relaidValue(node, [then, now], regions);
+    const found = value?.isCertain ? value : (foreignShare(node, now, regions) ?? value);
+    if (found !== undefined) values.set(node.path, found);
   }
   const all = [...values.values()];
   const hidden = new Map(all.filter((it) => it.isCertain).map((it) => [it.root, it]));
@@ -75,6 +71,38 @@ export function inReadableLayouts(
     refused: refusalsOf([...hidden.values()]),
     unrestored: [...doubtful].map(([path, value]) => ({ path, reason: warningOf(value) })),
   };
+}
+
+/** The value that a node belongs to, if its zone had another layout in the backup. */
+function relaidValue(
+  { path, data = "" }: NodeRecord,
+  [then, now]: readonly [ZoneTable, ZoneTable],
+  regions: readonly string[],
+): Value | undefined {
+  const before = then.ownership(path);
+  const after = now.ownership(path);
+  if (data === "" || layoutOf(before) === layoutOf(after)) return undefined;
+  const node = { path, text: Buffer.from(data, "base64").toString(), before, after };
+  const value = layoutOf(before) === "whole" ? wholeValue(node) : spreadValue(node, regions);
+  return value && then.ownership(value.root).zone === before.zone ? value : undefined;
+}
+
+/**
+ * The counter of a share that a region of another platform has written, where the present zone
+ * keeps counters in one znode. A reader knows a share by its region's name, so it would read 0.
+ */
+function foreignShare(
+  node: NodeRecord,
+  now: ZoneTable,
+  regions: readonly string[],
+): Value | undefined {
+  const { path, data = "" } = node;
+  const after = now.ownership(path);
+  if (layoutOf(after) !== "whole" || regions.includes(nameOf(path))) return undefined;
+  if (typeOfValue(Buffer.from(data, "base64").toString()) !== "counter") return undefined;
+  if (exactOf(node).stamp?.region !== nameOf(path)) return undefined;
+  const before = { ...after, consistency: "eventual", conflict: "lww" } as const;
+  return { root: parentOf(path), type: "counter", before, isCertain: true };
 }
 
 /** A zone's policy tells the type of each value. Elsewhere, only the SDK's marks prove one. */

@@ -44,49 +44,52 @@ export async function restoreZones(
   table: NodeRecord | undefined,
   surroundings: readonly Surroundings[],
 ): Promise<RestoredZones> {
-  const zones = await restoreSavedZones(meridian, chosen, table);
-  const restricted = surroundings.filter((it) => it.zones.length > 0);
-  if (restricted.length === 0) return zones;
+  const others = chosen.filter((node) => node !== table);
+  const text = table && Buffer.from(table.data ?? "", "base64").toString();
+  const then = text === undefined ? undefined : tableOf(text);
+  const isChosen = text !== undefined && others.length < chosen.length;
+  const result = { ...nothing, ...(isChosen && (await restoreSaved(meridian, text, others))) };
+  if (then?.isRestricted === true && result.changed > 0) await awaitHomes(meridian);
+  // A restore into one region works even if the owner of the zone table is unreachable.
   const now = tableOf((await meridian.get(zonesPath, { consistency: "eventual" })).text);
-  const former = restricted.map((it) => ({ root: it.path, saved: new ZoneTable(it.zones) }));
   const withheld = new Map<string, Refused>();
-  const nodes = zones.nodes.filter(({ path }) =>
-    former.every(({ root, saved }) => {
-      const before = saved.ownership(path);
-      const reason = isWithin(path, root) ? widening(before, now.ownership(path)) : undefined;
-      if (reason !== undefined) withhold(withheld, path, before, reason);
-      return reason === undefined;
-    }),
-  );
-  return { ...zones, nodes, refused: [...zones.refused, ...withheld.values()] };
+  const placed = then ? placeable(meridian, others, [then, now], withheld) : others;
+  const permitted = withinResidencies(placed, surroundings, now, withheld);
+  const { names } = meridian.regions;
+  const { nodes, refused, unrestored } = inReadableLayouts(permitted, [then, now], names);
+  return {
+    ...result,
+    nodes,
+    roots: await blankRoots(meridian, nodes, now),
+    refused: [...result.refused, ...withheld.values(), ...refused],
+    unrestored: [...result.unrestored, ...unrestored],
+  };
 }
 
-async function restoreSavedZones(
+/** Restores the zone table with this text, as far as the platform accepts its zones. */
+function restoreSaved(
   meridian: Meridian,
-  chosen: readonly NodeRecord[],
-  table: NodeRecord | undefined,
-): Promise<RestoredZones> {
-  const others = chosen.filter((node) => node !== table);
-  if (table === undefined)
-    return { ...nothing, nodes: others, roots: await blankRoots(meridian, others) };
-  const text = Buffer.from(table.data ?? "", "base64").toString();
-  const then = tableOf(text);
+  text: string,
+  nodes: readonly NodeRecord[],
+): ReturnType<typeof restoreTable> {
   const saved = entriesOf<ZoneSettings>(text);
-  const isChosen = others.length < chosen.length;
-  const accepted = (present: string): readonly ZoneSettings[] => {
-    const paths = others.map(({ path }) => path);
-    return acceptedZones(saved, [then, tableOf(present)], paths, meridian.regions);
-  };
-  const result = { ...nothing, ...(isChosen && (await restoreTable(meridian, saved, accepted))) };
-  if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
-  // A restore into one region works even if the owner of the zone table is unreachable.
-  const { text: present } = await meridian.get(zonesPath, { consistency: "eventual" });
-  const now = tableOf(present);
-  const clusters = [globalCluster, ...meridian.groups.names, ...meridian.regions.names];
-  const withheld = new Map<string, Refused>();
-  const placed = others.filter(({ path, data }) => {
+  const paths = nodes.map(({ path }) => path);
+  return restoreTable(meridian, saved, (present) => {
+    return acceptedZones(saved, [tableOf(text), tableOf(present)], paths, meridian.regions);
+  });
+}
+
+/** The nodes that their present zones can take. Adds the others to `withheld`. */
+function placeable(
+  { groups, regions }: Meridian,
+  nodes: readonly NodeRecord[],
+  [then, now]: readonly [ZoneTable, ZoneTable],
+  withheld: Map<string, Refused>,
+): readonly NodeRecord[] {
+  const clusters = [globalCluster, ...groups.names, ...regions.names];
+  return nodes.filter(({ path, data }) => {
     const { zone } = now.ownership(path);
-    const isUnserved = zone.consistency === "eventual" && meridian.regions.names.length === 0;
+    const isUnserved = zone.consistency === "eventual" && regions.names.length === 0;
     if (isUnserved && path === zone.prefix && data === "") return false;
     const reason = isUnserved
       ? "an eventual zone needs a regional cluster: add one, then restore again"
@@ -94,29 +97,35 @@ async function restoreSavedZones(
     if (reason !== undefined) withhold(withheld, path, then.ownership(path), reason);
     return reason === undefined;
   });
-  const { nodes, refused, unrestored } = inReadableLayouts(
-    placed,
-    [then, now],
-    meridian.regions.names,
+}
+
+/** The nodes of subtrees that stay within their former residency. Adds the others to `withheld`. */
+function withinResidencies(
+  nodes: readonly NodeRecord[],
+  surroundings: readonly Surroundings[],
+  now: ZoneTable,
+  withheld: Map<string, Refused>,
+): readonly NodeRecord[] {
+  const restricted = surroundings.filter((it) => it.zones.length > 0);
+  const former = restricted.map((it) => ({ root: it.path, saved: new ZoneTable(it.zones) }));
+  return nodes.filter(({ path }) =>
+    former.every(({ root, saved }) => {
+      const before = saved.ownership(path);
+      const reason = isWithin(path, root) ? widening(before, now.ownership(path)) : undefined;
+      if (reason !== undefined) withhold(withheld, path, before, reason);
+      return reason === undefined;
+    }),
   );
-  return {
-    ...result,
-    nodes,
-    roots: await blankRoots(meridian, nodes),
-    refused: [...result.refused, ...withheld.values(), ...refused],
-    unrestored: [...result.unrestored, ...unrestored],
-  };
 }
 
 async function blankRoots(
   meridian: Meridian,
   nodes: readonly NodeRecord[],
+  zones: ZoneTable,
 ): Promise<readonly string[]> {
   const guarded = new Set(nodes.flatMap(({ path, access }) => (access ? path : [])));
-  if (guarded.size === 0) return [];
-  const { text } = await meridian.get(zonesPath, { consistency: "eventual" });
   const blank: string[] = [];
-  for (const path of tableOf(text).roots(meridian.regions.names)) {
+  for (const path of zones.roots(meridian.regions.names)) {
     if (guarded.has(path) && !(await meridian.exists(path)).stat?.czxid) blank.push(path);
   }
   return blank;

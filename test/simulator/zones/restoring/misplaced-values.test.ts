@@ -131,7 +131,6 @@ test("a counter that another platform's regions have spread is not restored as 0
   expect((await restore()).refused).toEqual([{ path: "/z/c", reason }]);
   expect((await done(client.get("/z/plain"))).text).toBe("7");
 
-  await done(client.delete("/z/c"));
   await done(client.zones.put("/z/c", lww));
   await run(2_000);
   expect((await restore()).refused).toEqual([]);
