@@ -8,7 +8,7 @@ import { parentOf } from "@meridian/tree";
 import { raiseCounters, sequenceStarts } from "./child-numbers.ts";
 import { isOverLimit, othersIn, overwrittenBy } from "./import-losses.ts";
 import { ImportTarget } from "./import-target.ts";
-import { refuseLateImport } from "./late-import.ts";
+import { refuseLateImport, refuseUsedTarget } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { type Move, readSource } from "./move.ts";
 import { named, type Omission, omissionsOf, refuseLosses } from "./omissions.ts";
@@ -38,8 +38,6 @@ export interface CopyOptions extends SourceOptions {
   readonly onOmissions: (omissions: readonly Omission[]) => void;
   /** Called before the first write, with a sentence on what it drops, overwrites or deletes. */
   readonly onLoss: (sentence: string) => void;
-  /** Called with the ancestors of the target that could not be checked for a finished migration. */
-  readonly onUnchecked: (paths: readonly string[]) => void;
 }
 
 /** The result of an import. */
@@ -128,12 +126,12 @@ async function refuseUnfitImport(
   meridian: Meridian,
   { source, to }: Pick<Move, "source" | "to">,
   snapshot: Snapshot,
-  { acceptOpen, cert, onUnchecked }: CopyOptions,
+  { acceptOpen, cert, overwrite }: CopyOptions,
 ): Promise<void> {
   const { nodes } = snapshot;
   refusePartial(snapshot, to, "nothing was copied");
   const unchecked = await refuseLateImport(meridian, source, to, nodes);
-  if (unchecked.length > 0) onUnchecked(unchecked);
+  if (unchecked.length > 0 && overwrite !== true) await refuseUsedTarget(meridian, to, unchecked);
   const refused = nodes.find(({ refusal, ephemeral }) => refusal !== undefined && !ephemeral);
   if (refused !== undefined) {
     throw new MigrationError("CONFLICT", `nothing was copied: ${refused.path} ${refused.refusal}`);

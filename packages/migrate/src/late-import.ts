@@ -21,8 +21,8 @@ const readsMax = 256;
 /**
  * Guards data that was cut over. The source is stale from then on, so importing it again would
  * overwrite newer values and bring back deleted nodes.
- * @returns Ancestors of `to` whose record the caller may not read. They do not stop the import,
- * because a tenant's access usually ends at its own prefix.
+ * @returns Ancestors of `to` whose record the caller may not read, as a tenant's access usually
+ * ends at its own prefix. See `refuseUsedTarget`.
  * @throws {MigrationError} CONFLICT if a finished migration covers a part of the import.
  */
 export async function refuseLateImport(
@@ -70,6 +70,24 @@ export async function refuseLateImport(
     await Promise.all(targets.slice(from, from + readsMax).map(check));
   }
   return unchecked.toSorted();
+}
+
+/**
+ * Guards a target that a migration to one of the `unchecked` ancestors may have filled.
+ * @throws {MigrationError} CONFLICT if it has children.
+ */
+export async function refuseUsedTarget(
+  meridian: Pick<Meridian, "exists">,
+  to: string,
+  unchecked: readonly string[],
+): Promise<void> {
+  const { stat } = await meridian.exists(to, { consistency: "strict" });
+  if (!stat?.numChildren) return;
+  throw new MigrationError(
+    "CONFLICT",
+    `nothing was copied: ${to} has data, and you may not read whether ${unchecked.at(-1)} was ` +
+      "cut over. An import would bring back what was deleted since: add --overwrite to accept that",
+  );
 }
 
 /**

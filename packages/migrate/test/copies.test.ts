@@ -1,5 +1,5 @@
 /** What an import or a migration keeps, and what it refuses unless a flag accepts it. */
-import type { Meridian } from "@meridian/client";
+import { type Meridian, MeridianError } from "@meridian/client";
 import type { Snapshot, SourceEvent, SourceNode } from "@meridian/connectors";
 import { parseSource } from "@meridian/connectors/address";
 import { expect, test, vi } from "vitest";
@@ -28,7 +28,7 @@ const whole = (nodes: readonly SourceNode[], more: Partial<Snapshot> = {}): Snap
 
 function importOf(meridian: Meridian, snapshot: Snapshot, flags: Partial<CopyOptions> = {}) {
   const progress = { onRead: ignore, onWritten: ignore, onPassed: ignore, onLoss: ignore };
-  const options = { ...progress, onOmissions: ignore, onUnchecked: ignore, ...flags };
+  const options = { ...progress, onOmissions: ignore, ...flags };
   return importSnapshot(meridian, place, snapshot, options);
 }
 
@@ -118,6 +118,22 @@ test("an import can be repeated, and replaces other values only with --overwrite
   expect((await settled(meridian.get(`${to}/a`))).text).toBe("newer");
   await settled(importOf(meridian, snapshot, { overwrite: true }));
   expect((await settled(meridian.get(`${to}/a`))).text).toBe("1");
+});
+
+test("an import that cannot rule out an earlier cutover adds nothing to present data", async () => {
+  const { meridian, settled } = await region();
+  const get = meridian.get.bind(meridian);
+  vi.spyOn(meridian, "get").mockImplementation(async (path, options) => {
+    if (path.startsWith(to) || path.startsWith("/meridian")) return await get(path, options);
+    throw new MeridianError("PERMISSION_DENIED", "no rule permits it");
+  });
+  const snapshot = whole([nodeAt("/a", "1"), nodeAt("/b", "1")]);
+  await settled(importOf(meridian, snapshot));
+  await settled(meridian.delete(`${to}/b`));
+  await expect(settled(importOf(meridian, snapshot))).rejects.toThrow(/may not read.*--overwrite/);
+  expect((await settled(meridian.exists(`${to}/b`))).exists).toBe(false);
+  await settled(importOf(meridian, snapshot, { overwrite: true }));
+  expect((await settled(meridian.exists(`${to}/b`))).exists).toBe(true);
 });
 
 test("an import keeps a value that is written after its check", async () => {

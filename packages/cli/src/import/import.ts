@@ -47,7 +47,6 @@ export async function importData(
       onPassed: reportProgress("sequence numbers passed"),
       onOmissions: omissionNotes(note),
       onLoss: note,
-      onUnchecked,
     });
   });
   if (options.output === "json") await printJson(result);
@@ -63,13 +62,6 @@ export async function importData(
     for (const refused of result.refused) note(`${refused.path}: ${refused.reason}`);
   }
   return result.refused.length === 0 ? exitCodes.ok : exitCodes.partial;
-}
-
-function onUnchecked(paths: readonly string[]): void {
-  note(
-    `warning: no read access to ${paths.join(", ")}: if this source was already migrated there, ` +
-      "the import brings back the znodes that were deleted since",
-  );
 }
 
 function reportProgress(what: string): (count: number) => void {
