@@ -74,6 +74,10 @@ const limit = (caller: string): string => `limits: { callers: { "${caller}": { s
 test.for([
   ['tokens: { secrets: /a, admins: ["group:ops-*"] }', "* is no wildcard"],
   ['tokens: { secrets: /a, admins: ["user:ann, user:bob"] }', "names several identities"],
+  [
+    'tokens: { issuers: [{ issuer: i, jwks: /k, audience: m, prefix: corp }], admins: ["group:ops"] }',
+    "write group:corp:ops",
+  ],
   [limit("meridian://shop/any/client/*"), "* is no wildcard"],
   [limit("meridian://shp/any/client/web"), "this platform is shop"],
   [limit("meridian://shop/asia/client/web"), "there is no region asia"],

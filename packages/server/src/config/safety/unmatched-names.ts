@@ -27,16 +27,32 @@ export function unmatchedNames(config: NodeDocument, known: PlatformNames): read
     return remarkOn(path, rule.region, (it) => unmatchedCallerRegion(it, regions));
   });
   const ofAdmins = (tokens?.admins ?? []).flatMap((admin, at) =>
-    remarkOn(`tokens.admins[${at}]`, admin, (it) => unmatchedIdentity(it, { wildcards: false })),
+    remarkOn(`tokens.admins[${at}]`, admin, (it) => {
+      return unmatchedIdentity(it, { wildcards: false }) ?? lackOfPrefix(it, tokens);
+    }),
   );
   const ofCallers = Object.keys(limits.callers ?? {})
     .filter((caller) => caller !== "default")
     .flatMap((caller) =>
-      remarkOn(`limits.callers.${caller}`, caller, (it) =>
-        unmatchedIdentity(it, { wildcards: false, platform, regions }),
+      remarkOn(
+        `limits.callers.${caller}`,
+        caller,
+        (it) =>
+          unmatchedIdentity(it, { wildcards: false, platform, regions }) ??
+          lackOfPrefix(it, tokens),
       ),
     );
   return [...ofRules, ...ofAdmins, ...ofCallers, ...misspeltCallerRegions(config, regions)];
+}
+
+/** Describes why no bearer token has a name, if all tokens come from issuers with a prefix. */
+function lackOfPrefix(identity: string, tokens: NodeDocument["tokens"]): string | undefined {
+  const [, kind, name = ""] = /^(user|group):(.*)/.exec(identity) ?? [];
+  if (kind === undefined || tokens === undefined) return undefined;
+  if ((tokens.secrets ?? tokens.issuingKey) !== undefined) return undefined;
+  const prefixes = tokens.issuers.map(({ prefix = "none" }) => prefix);
+  if (prefixes.some((it) => it === "none" || name.startsWith(`${it}:`))) return undefined;
+  return `${identity} lacks its issuer's prefix: write ${kind}:${prefixes[0]}:${name}`;
 }
 
 function misspeltCallerRegions(
