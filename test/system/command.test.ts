@@ -42,6 +42,18 @@ interface Sessions {
   }[];
 }
 
+test("a watch of a wildcard is refused, and one of a znode with that name is not", async () => {
+  const path = `${own}/stars/*`;
+  const refused = await run("watch", path, "--once");
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("* is no wildcard") });
+  await run("create", path, "--parents");
+  await using watch = start("watch", path);
+  await until("the watch runs", 20_000, async () => {
+    await run("set", path, "probe");
+    return watch.lines.length > 0 ? true : undefined;
+  });
+});
+
 test("a watch goes on through the loss of its node, and resumes by token", async () => {
   const client = await cluster.client();
   const path = `${own}/watched`;

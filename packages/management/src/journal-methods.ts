@@ -1,7 +1,7 @@
 import { editTable, type TableClient } from "@meridian/admin";
 import { regionOfReceipt, restoreLoss } from "@meridian/client/procedures";
 import type { Caller, ManagementHandlers } from "@meridian/transport";
-import { validatePath } from "@meridian/tree";
+import { unmatchedPath, validatePath } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -82,7 +82,11 @@ class Records {
     const bytesOf = (loss: ILostValue): number =>
       loss.data.byteLength + Buffer.byteLength(loss.path);
     const page = await mergedPage({ regions: directory.regions, required, ask, bytesOf }, paging);
-    if (id !== "" && page.entries.length === 0) throw noEntry(id);
+    if (page.entries.length > 0 || paging.after !== "") return page;
+    if (id !== "") throw noEntry(id);
+    // An empty list must not pass for "nothing was lost".
+    const unmatched = unmatchedPath(path, { templates: false });
+    if (unmatched !== undefined) throw new MeridianError("BAD_ARGUMENTS", unmatched);
     return page;
   }
 

@@ -275,6 +275,7 @@ test("input that would give an empty or a useless answer is refused", async () =
   const calls = [
     ["followEvents", { kind: "elections", pastOnly: true }],
     ["listJournal", { path: "shared" }],
+    ["listJournal", { path: "/shared/*" }],
     ["setQuota", { quota: { path: "/regions/*", nodesMax: 1 } }],
     ["noteEvent", { event: { kind: "note", text: "late", fromMs: Number.MAX_SAFE_INTEGER } }],
   ] as const;

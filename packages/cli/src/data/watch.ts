@@ -1,6 +1,7 @@
-import type { WatchEvent, WatchOptions as ClientWatchOptions } from "@meridian/client";
+import type { Meridian, WatchEvent, WatchOptions as ClientWatchOptions } from "@meridian/client";
 import { hasCode, line } from "@meridian/input";
 
+import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";
@@ -16,6 +17,7 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
   const { consistency, token, from = token, withData = false, output } = options;
   using limit = new EventLimit(options);
   await withMeridian(options, async (meridian) => {
+    if (from === undefined) await refuseWildcard(meridian, path);
     for (let place: string | undefined = from; ;) {
       const wanted = { ...reportedBy(options), withData, consistency, signal: limit.signal };
       await using events = meridian.watch(path, { ...wanted, from: place, onOmitted });
@@ -39,6 +41,13 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
   });
   limit.end();
   return exitCodes.ok;
+}
+
+/** A znode may have a `*` in its name. Without such a znode, the watch would be silent for ever. */
+async function refuseWildcard(meridian: Meridian, path: string): Promise<void> {
+  if (!path.includes("*") || (await meridian.exists(path)).exists) return;
+  const { unmatchedPath } = await import("@meridian/tree");
+  throw usageError(unmatchedPath(path, { templates: false }) ?? path);
 }
 
 function onOmitted(zone: string): void {
