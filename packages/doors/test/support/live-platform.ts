@@ -2,6 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { RegionalMember } from "@meridian/region";
 import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
+import { stamped, storedEntries } from "@meridian/serving";
 import { crash } from "@meridian/transport";
 import { type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
@@ -25,6 +26,8 @@ export interface LivePlatform {
   etcdDoor(cluster: string, root: string): Promise<string>;
   /** Installs these zones in addition to the default ones, as the servers would. */
   setZones(...zones: readonly object[]): Promise<void>;
+  /** Adds a zone that the servers refuse now, as an old release could. */
+  addOldZone(zone: object): Promise<void>;
 }
 
 const usualZones = [
@@ -117,7 +120,19 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const { version } = tree("global").zones();
       await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));
     },
+    addOldZone: (zone) => addOldZone(group("global").leader!, [tree("us"), tree("eu")], zone),
   };
+}
+
+async function addOldZone(leader: GroupMember, mirrors: readonly Tree[], zone: object) {
+  const { replica, tree, clock } = leader;
+  const { version } = tree.zones();
+  const table = Buffer.from(JSON.stringify([...storedEntries(tree), zone]));
+  const data = stamped(table, tree.holding.zones);
+  const operation = { kind: "set", path: zonesPath, data, version } as const;
+  const timeMs = Math.floor(clock.wallMs());
+  replica.propose({ session: 0, sequence: 0, acknowledged: 0, timeMs, operation });
+  await eventually(() => mirrors.every((it) => it.zones().version > version));
 }
 
 function openEtcdDoor(groups: Map<string, Group>, cluster: string, root: string) {

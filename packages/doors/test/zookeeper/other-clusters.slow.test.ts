@@ -375,8 +375,9 @@ test("a session is closed although its member is lost meanwhile", async () => {
   }
 });
 
-test("a strict root lists and watches a template's children in another home", async () => {
-  const { client } = await started("/global", [{ ...far, prefix: "/global/teams/{region}" }]);
+test("a strict root lists and watches an old template's children in another home", async () => {
+  const { client, platform } = await started("/global", []);
+  await platform.addOldZone({ ...far, prefix: "/global/teams/{region}" });
   expect(await client.create("/teams/blue")).toBe(0);
   expect(await client.children("/teams")).toEqual(["blue", "eu", "us"]);
   expect(await client.create("/teams/red")).toBe(0);
