@@ -1,6 +1,8 @@
 import {
   AccessRules,
   type AccessTable,
+  ancestorsOf,
+  type Authentication,
   expandPrefix,
   isSuper,
   parseStores,
@@ -14,6 +16,7 @@ import {
 import { MeridianError } from "@meridian/wire";
 
 import { accessTable } from "./access-rules.ts";
+import { authenticationAt } from "./etcd-authentication.ts";
 import { readTable, type TableClient } from "./table-node.ts";
 
 /** The result of an access check. */
@@ -38,7 +41,7 @@ export interface AccessQuestion {
 export interface AccessVerdict extends AccessAnswer {
   /** Whether the platform has no access rules. */
   readonly isOpen: boolean;
-  /** Whether the verdict ignores the stores, because the client may not read their table. */
+  /** Whether the verdict may lack a store's denial, since its record or users were unreadable. */
   readonly ignoresStores?: boolean;
 }
 
@@ -68,7 +71,7 @@ export function testAccess(
   return { permitted: false, denial: `no rule permits ${lack.verb} at ${lack.path}${use}` };
 }
 
-/** Reads the access rules and the table of stores, and judges an action by both. */
+/** Judges an action by the access rules, the table of stores, and etcd's authentication. */
 export async function judgeAccess(
   client: TableClient,
   question: AccessQuestion,
@@ -81,8 +84,10 @@ export async function judgeAccess(
     isOpen,
   };
   try {
-    const denial = await denialByStores(client, new AccessRules(table, regions), question);
-    return denial === undefined ? byRules : { permitted: false, isOpen, denial };
+    const roots = await etcdRootsAround(client, pathsAsked(question.path, regions));
+    const denial = await denialByStores(client, new AccessRules(table, regions), question, roots);
+    if (denial !== undefined) return { permitted: false, isOpen, denial };
+    return roots.isWhole ? byRules : { ...byRules, ignoresStores: true };
   } catch (error) {
     if (!(error instanceof MeridianError) || error.code !== "PERMISSION_DENIED") throw error;
     return { ...byRules, ignoresStores: true };
@@ -113,16 +118,41 @@ export function pathsAsked(path: string, regions: readonly string[]): readonly s
   return expandPrefix(path, regions);
 }
 
+/** The roots with etcd users at and above some paths, and whether each could be read. */
+interface RootsAround {
+  readonly present: ReadonlyMap<string, Authentication>;
+  readonly isWhole: boolean;
+}
+
+async function etcdRootsAround(
+  client: TableClient,
+  paths: readonly string[],
+): Promise<RootsAround> {
+  const present = new Map<string, Authentication>();
+  let isWhole = true;
+  for (const root of new Set(paths.flatMap((path) => ["/", ...ancestorsOf(path), path]))) {
+    // oxlint-disable-next-line no-await-in-loop -- a deep path must not flood the node
+    const found = await authenticationAt(client, root).catch((error: unknown) => {
+      if (error instanceof MeridianError) return "hidden" as const;
+      throw error;
+    });
+    if (found === "hidden") isWhole = false;
+    else if (found !== "absent") present.set(root, found);
+  }
+  return { present, isWhole };
+}
+
 /** Describes why a store denies a caller what the rules permit; undefined if none does. */
 async function denialByStores(
   client: TableClient,
   rules: AccessRules,
   question: AccessQuestion,
+  { present }: RootsAround,
 ): Promise<string | undefined> {
   const stores = parseStores((await readTable(client, storesPath, {}))?.text ?? "[]");
   if (typeof stores === "string")
     throw new MeridianError("UNSUPPORTED", `${stores}: upgrade this program`);
-  const guard = new StoreGuard(stores, rules);
+  const guard = new StoreGuard(stores, rules, { present, past: new Map(), waiting: new Set() });
   const { identities } = question;
   const refusals = needsOf(question, rules.regions).map(({ verb, path }) => {
     const secret = verb === "read" ? guard.refuseSecret(identities, path) : undefined;

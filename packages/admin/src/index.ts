@@ -6,6 +6,7 @@ export {
   testAccess,
   whoMay,
 } from "./access-questions.ts";
+export { authenticationAt } from "./etcd-authentication.ts";
 export { unmatchedPermit, unmatchedPrefix } from "./unmatched-entries.ts";
 export {
   accessTable,

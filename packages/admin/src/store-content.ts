@@ -119,7 +119,7 @@ function beginOf(content: StoreContent, { create }: SendingOptions): Encodable<I
   const { protocol, revision, sequenceGaps, nodes } = content;
   const accounts = nodes.find(({ path }) => path === `/${accountsName}`)?.data;
   const hasAuthentication = accounts !== undefined && authenticationIn(accounts) !== "off";
-  const source = content.source && { ...content.source, hasAuthentication };
+  const source = { ...content.source, hasAuthentication };
   return { protocol, revision, sequenceGaps, source, create };
 }
 

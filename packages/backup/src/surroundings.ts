@@ -3,6 +3,7 @@ import { hasCode } from "@meridian/input";
 import {
   accessPath,
   accountsName,
+  ancestorsOf,
   type Authentication,
   authenticationIn,
   isAccountsPath,
@@ -68,12 +69,6 @@ export function savedSurroundings(
     { path, zones: [], hasRules: nodes.has(accessPath), authentication, ancestors },
     ...outer,
   ];
-}
-
-/** The znodes between the root of the tree and a path, outermost first. */
-function ancestorsOf(path: string): readonly string[] {
-  const parent = path === "/" ? path : parentOf(path);
-  return parent === "/" ? [] : [...ancestorsOf(parent), parent];
 }
 
 async function zonesAround(meridian: Meridian, path: string): Promise<readonly Zone[]> {

@@ -1,10 +1,10 @@
+import { authenticationAt } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { admitsAll, isWithin, permission, permits } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { named } from "./omissions.ts";
-import { authenticationAt } from "./restore/authentication.ts";
 import { visibleStores } from "./restore/stores.ts";
 
 /** The target of a copy, and whether it may admit every client. */

@@ -15,6 +15,7 @@ export {
   checkConsistency,
   defaultConsistency,
   type Destination,
+  edgesHold,
   localSteps,
   needsRegion,
   originsOf,

@@ -320,7 +320,7 @@ function otherCopies(policy: ZonePolicy, vantage: Vantage): readonly string[] {
  * Whether a region's edges hold a zone. Edges mirror their region, unless the zone is excluded from
  * edges or not replicated at all.
  */
-function edgesHold(policy: ZonePolicy, region: string): boolean {
+export function edgesHold(policy: ZonePolicy, region: string): boolean {
   if (policy.isKeptFromEdges === true) return false;
   return policy.replicate === "all" || (policy.replicate.length > 0 && holds(policy, region));
 }

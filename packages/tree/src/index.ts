@@ -223,6 +223,7 @@ export {
   type Ownership,
   type ZonePolicy,
   parentOf,
+  ancestorsOf,
   parseZones,
   quotasPath,
   regionTemplate,

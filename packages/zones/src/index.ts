@@ -65,6 +65,7 @@ export {
   joinPath,
   nameOf,
   parentOf,
+  ancestorsOf,
   type PathBounds,
   pathBounds,
   quote,

@@ -67,6 +67,13 @@ export function parentOf(path: string): string {
   return last <= 0 ? "/" : path.slice(0, last);
 }
 
+/** The paths between "/" and a path, outermost first. */
+export function ancestorsOf(path: string): readonly string[] {
+  const found: string[] = [];
+  for (let at = parentOf(path); at !== "/"; at = parentOf(at)) found.push(at);
+  return found.reverse();
+}
+
 /** Last component of a path, or "" for "/". */
 export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);

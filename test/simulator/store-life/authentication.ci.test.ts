@@ -1,7 +1,12 @@
 /** etcd's authentication closes a root in every cluster that holds any of it. */
+import { judgeAccess } from "@meridian/admin";
 import { EtcdService, nodeOf } from "@meridian/doors/simulation";
-import { plainCall } from "@meridian/replica/harness";
+import { EdgeObserver } from "@meridian/edge";
+import { memberLimits } from "@meridian/replica";
+import { NodeClock, plainCall } from "@meridian/replica/harness";
+import { silentLog } from "@meridian/serving";
 import { accessPath, quotasPath, verbs, zonesPath } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { EtcdClient } from "../doors/etcd-client.ts";
 import { a, b, c } from "../zones/staged.ts";
@@ -124,6 +129,49 @@ test("a root that one region closes keeps tenants from the global tier's tables"
   expect(await call("client/batch", { set: quotas })).toContain(refused);
 });
 
+test("a silent home may have closed a root, so tenants and parted zones wait for it", async () => {
+  const made = await storeStage();
+  const { at, client, done, stage, link } = made;
+  await done(client.zones.put("/etcd", { consistency: "regional", home: a, replicate: "all" }));
+  await done(client.zones.put("/etcd/b", { consistency: "regional", home: b, replicate: "all" }));
+  await made.run(2_000);
+  const door = await doorAt(made, "/etcd");
+  for (const other of [b, c, "global"]) link(a, other, { cut: true });
+  await expect(door("Auth/AuthEnable")).rejects.toThrow("authentication is on");
+  const create = { path: quotasPath, data: Buffer.from("[]") };
+  const tenant = { at: stage.group("global").leader, identities: ["meridian://shop/any/client/x"] };
+  const { error } = await plainCall(stage.scene, { create }, tenant);
+  expect(error?.message).toMatch(new RegExp(`^${a} does not respond.*only admins may manage`));
+  const { zones } = at(b);
+  await expect(done(zones.move("/etcd/b", "global"))).rejects.toThrow(`${a} does not respond`);
+  await done(zones.put("/other", { consistency: "regional", home: b }));
+});
+
+test("`access test` knows that etcd's authentication closes a root", async () => {
+  const made = await storeStage();
+  const { client, done, stage } = made;
+  await done(client.zones.put("/etcd", { consistency: "regional", home: a, replicate: "all" }));
+  const door = await doorAt(made, "/etcd");
+  const ann = "meridian://shop/any/admin/ann";
+  const reader = {
+    get: async (path: string) => {
+      const home = made.treeOf(a).ownership(path).cluster!;
+      const admin = { at: stage.group(home).leader, identities: [ann] };
+      const { node, error } = await plainCall(stage.scene, { get: { path } }, admin);
+      if (error !== undefined) throw MeridianError.fromWire(error);
+      return { ...node!, stat: node!.stat!, text: Buffer.from(node!.data).toString() };
+    },
+  };
+  const ask = (identity: string, path: string) =>
+    judgeAccess(reader as never, { identities: [identity], verb: "read", path }, []);
+  const web = "meridian://shop/any/client/web";
+  expect(await ask(web, "/etcd/key")).toMatchObject({ permitted: true });
+  await door("Auth/AuthEnable");
+  expect((await ask(web, "/etcd/key")).denial).toContain(closes);
+  expect(await ask(web, "/z")).toEqual({ permitted: true, isOpen: true });
+  expect(await ask(ann, "/etcd/key")).toMatchObject({ permitted: true });
+});
+
 test("`auth enable` fails until a region that holds the root has confirmed", async () => {
   const made = await storeStage();
   const { client, create, done, link, run, treeOf } = made;
@@ -136,7 +184,7 @@ test("`auth enable` fails until a region that holds the root has confirmed", asy
       link(region, other, { cut: isCut });
   };
   cut(b, true);
-  const unconfirmed = `authentication is on, but not confirmed by ${b}, which`;
+  const unconfirmed = `authentication is on, but not confirmed by ${made.stage.group(b).names[0]}, which`;
   await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);
   expect(treeOf(a).stores.guard?.closedRoots).toEqual([root]);
   await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);
@@ -147,28 +195,43 @@ test("`auth enable` fails until a region that holds the root has confirmed", asy
   expect(treeOf(b).stores.guard?.closedRoots).toEqual([root]);
 });
 
-test("`auth enable` needs only a majority of each region's voters", async () => {
-  const made = await storeStage(undefined, [], { regionalVoters: 3 });
+test("`auth enable` waits for every member and edge that holds the root", async () => {
+  const place = { node: "edge", region: b, cluster: b };
+  const edges = [{ ...place, role: "edge", group: "", address: "edge", addressFrom: {} }] as const;
+  const made = await storeStage(undefined, [], { regionalVoters: 3, edges });
   const { client, create, done, run, stage } = made;
+  const { scene } = stage;
+  const { topology, random } = scene;
+  const edge = new EdgeObserver({
+    ...place,
+    upstreams: [b],
+    follow: scene.follow("edge"),
+    operate: scene.operate("edge"),
+    version: "0.0.0",
+    log: silentLog,
+    limits: memberLimits,
+    memoryBytes: () => 0,
+    topology,
+    random,
+    clock: new NodeClock(scene.clock, 0),
+    mirrorBytesMax: 100_000,
+  });
+  scene.network.serve("edge", edge.services());
   const { id, root } = await create("s");
   await done(client.zones.put(root, { replicate: "all" }));
   const call = await doorAt(made, root, id);
-  const all = [a, b, c, "global"].flatMap((it) => stage.group(it).names);
-  const cutOff = (node: string) => {
-    const others = all.filter((it) => it !== node);
-    stage.scene.link([node], others, { cut: true });
-  };
-  const followersOf = (region: string) => {
-    const { names, leader } = stage.group(region);
-    return names.filter((it) => it !== leader!.place.node);
-  };
-  const [first, second] = followersOf(b);
-  cutOff(followersOf(a)[0]!);
-  cutOff(first!);
   await run(2_000);
+  const followers = [a, b].map((region) => {
+    const { names, leader } = stage.group(region);
+    return names.find((it) => it !== leader!.place.node)!;
+  });
+  scene.isolate("edge", ...followers);
+  const late = [...followers, "edge"].toSorted().join(", ");
+  await expect(call("Auth/AuthEnable")).rejects.toThrow(`not confirmed by ${late}, which`);
+  scene.heal();
+  await run(20_000);
   await call("Auth/AuthEnable");
-  cutOff(second!);
-  await expect(call("Auth/AuthEnable")).rejects.toThrow(`not confirmed by ${b},`);
+  expect(edge.tree.stores.guard?.closedRoots).toEqual([root]);
 });
 
 test.for([

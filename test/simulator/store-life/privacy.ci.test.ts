@@ -149,3 +149,31 @@ test("a restore returns no user, password or permission that has been withdrawn"
   const restored = await done(restore("s", contentWith({}), { acceptOpen: true }));
   expect(restored.state).toBe("serving");
 });
+
+test("without TLS a new store needs no choice, also beside nodes that host no stores", async () => {
+  const { create } = await storeStage((part) => {
+    if (part.member.place.cluster !== "global") return withDoors(part);
+    const doors = () => ({ doors: [], closed: [], lacksTls: false, firstPort: 0, lastPort: 0 });
+    const services = () => ({ ...part.services(), admin: { ...part.services().admin!, doors } });
+    return { member: part.member, services, stop: () => part.stop() };
+  });
+  expect(await create("s")).toMatchObject({ name: "s", allow: [] });
+});
+
+test("beside protected data, a restore must say where its content comes from", async () => {
+  const { client, create, done, send } = await withTls();
+  await create("open", { allowAll: true });
+  const begin = (more: object = {}) => {
+    const check = { begin: { protocol: "etcd", revision: 9, ...more } };
+    return done(send("restoreStore", { name: "open", id: "1", check }));
+  };
+  const unknown = "does not say where its content comes from";
+  await begin();
+  await done(client.zones.put("/z", { residency: [a] }));
+  await expect(begin()).rejects.toThrow(unknown);
+  await done(client.zones.put("/z", { residency: "all" }));
+  await begin();
+  await create("pay", { allow: ["web"] });
+  await expect(begin()).rejects.toThrow(unknown);
+  await begin({ source: {} });
+});

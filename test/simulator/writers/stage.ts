@@ -9,7 +9,7 @@ import {
   Scene,
 } from "@meridian/replica/harness";
 import { GlobalMember, moveToIncarnation } from "@meridian/global";
-import { silentLog } from "@meridian/serving";
+import { silentLog, type TopologyNode } from "@meridian/serving";
 import { ClientProcess } from "../platform/client-process.ts";
 import { overheard } from "../residency/border.ts";
 
@@ -29,6 +29,8 @@ export interface StageShape {
   readonly failbackMs?: number;
   /** Plans that replace those of the global tier or of regions. */
   readonly exceptions?: readonly GroupPlan[];
+  /** Edges in the topology. The test starts them. */
+  readonly edges?: readonly TopologyNode[];
   readonly hooks?: Hooks;
   /** Extends each member. */
   readonly wrap?: (part: Part) => Part;
@@ -59,7 +61,7 @@ export class Stage {
   ) {
     this.#onArrived = onArrived;
     this.#shape = shape;
-    this.scene = new Scene(seed, this.#plans());
+    this.scene = new Scene(seed, this.#plans(), shape.edges);
   }
 
   /** Starts everything. `zones` are created before the regions' clients connect. */

@@ -73,7 +73,7 @@ export async function ask(
   const question = { identities: listOf(identity), verb, path };
   const { permitted, by, denial, isOpen, ignoresStores } = await verdictOn(question, options);
   if (ignoresStores === true) {
-    note("you may not read the table of stores, so this answer covers only the access rules");
+    note("the table of stores or etcd's users cannot be read, and may deny it too");
   }
   if (options.output === "json") {
     await printJson({ identity, verb, path, permitted, by: by === undefined ? null : jsonOf(by) });

@@ -31,7 +31,12 @@ export function addPlatformCommands(program: Command): void {
       "real",
     )
     .option("--headless", "print one JSON line per event instead of the status screen")
-    .option("--base-port <n>", "first port of the range to use", wholeNumber(1024, 65_000), 7400)
+    .option(
+      "--base-port <n>",
+      "first port of the nodes; stores take free ones from 23790",
+      wholeNumber(1024, 65_000),
+      7400,
+    )
     .addOption(
       new Option(
         "--profile <profile>",

@@ -1,19 +1,18 @@
 import { sitesOf } from "@meridian/serving";
 import { type Failure, refuseManager, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { RegionsAsked, silentMs } from "../platform/regions-asked.ts";
+import { RegionsAsked } from "../platform/regions-asked.ts";
 import { tablePosition } from "../platform/table-position.ts";
 import type { ZoneCheckOptions } from "./zone-check.ts";
 
 /**
  * Keeps tenants from the platform's tables while etcd's authentication closes a root in another
- * cluster. Only the clusters that hold a root know of that, so the tables' owner asks them all.
+ * cluster. Only the clusters that hold a root know of that, so the tables' owner asks them all,
+ * and needs the answer of each.
  */
 export class ClosedRoots {
   readonly #options: ZoneCheckOptions;
   readonly #asked: RegionsAsked;
-  /** The clusters whose last answer named a closed root. It stands while they are silent. */
-  readonly #closing = new Set<string>();
 
   constructor(options: ZoneCheckOptions) {
     const { member, others, clock } = options;
@@ -29,19 +28,21 @@ export class ClosedRoots {
     const { groups } = sitesOf(this.#options.topology(), tree.regions);
     const clusters = [...tree.regions, ...groups.keys().filter((it) => tree.isGroup(it))];
     const others = clusters.filter((it) => it !== tree.cluster);
-    await Promise.all(others.map((cluster) => this.#ask(cluster)));
-    return others.some((it) => this.#closing.has(it)) ? refusal : undefined;
+    const answers = await Promise.all(others.map((it) => this.#hasClosedRoot(it)));
+    if (answers.includes(true)) return refusal;
+    const silent = others[answers.indexOf(undefined)];
+    if (silent === undefined) return undefined;
+    const cause = `${silent} does not respond, and may have a closed root`;
+    return { ...refusal, message: `${cause}: ${refusal.message}` };
   }
 
-  async #ask(cluster: string): Promise<void> {
-    const untilMs = this.#options.clock.nowMs() + silentMs;
+  /** Returns undefined if the cluster does not tell. */
+  async #hasClosedRoot(cluster: string): Promise<boolean | undefined> {
     try {
-      const { hasClosedRoot } = await this.#asked.copy(cluster, zonesPath, untilMs);
-      if (hasClosedRoot) this.#closing.add(cluster);
-      else this.#closing.delete(cluster);
+      return (await this.#asked.copyIfAny(cluster, zonesPath))?.hasClosedRoot;
     } catch (error) {
-      // A cluster that is cut off, or has not joined yet, must not stop all changes of the tables.
-      if (!(error instanceof MeridianError)) throw error;
+      if (error instanceof MeridianError) return undefined;
+      throw error;
     }
   }
 }

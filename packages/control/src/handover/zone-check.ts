@@ -68,8 +68,8 @@ const misfitsMax = 10;
 /**
  * Judges the step to a new zone table, whichever client writes it. The planner names the ranges
  * that change, and the clusters that write them check their data. One that may lose data must
- * respond. Of the other clusters, only the owners of new roots are asked, and those whose
- * etcd users may guard a zone that the step parts from them.
+ * respond, and so must one whose etcd users may guard a zone that the step parts from them. Of the
+ * other clusters, only the owners of new roots are asked.
  */
 export class ZoneCheck {
   readonly #options: ZoneCheckOptions;
@@ -96,8 +96,8 @@ export class ZoneCheck {
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
     refusals.push(...harmedStores(member.tree, table));
     refusals.push(...openedZones(holding.zones, table, member.tree.stores.guard?.closedRoots));
-    if (!isBrought && !ranges.some((it) => isCommitted(it, isDryRun)))
-      refusals.push(...newFaults(holding.zones, table, sites));
+    const isJudged = !isBrought && !ranges.some((it) => isCommitted(it, isDryRun));
+    if (isJudged) refusals.push(...newFaults(holding.zones, table, sites));
     if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
@@ -120,6 +120,7 @@ export class ZoneCheck {
     const measured = (isDryRun ? ranges.filter(concernsData) : widened).flatMap((it) => it.writers);
     const rooted = ownersOfNewRoots(holding.zones, table, regions);
     const parted = ownersOfParted(holding.zones, table, regions).filter(isOther);
+    const guards = isJudged ? parted.filter(isStaying) : [];
     const concerned = new Set([...needed, ...measured, ...rooted]);
     const asked = concerned.union(new Set(parted));
     const verdicts = await Promise.all(
@@ -131,7 +132,8 @@ export class ZoneCheck {
       .filter(({ cluster, last }) => needed.has(cluster) || (last && rooted.includes(cluster)))
       .sort((a, b) => Number(a.last === undefined) - Number(b.last === undefined))
       .flatMap((verdict) => verdict.misfits);
-    misfits.push(...verdicts.flatMap((verdict) => verdict.misfits.filter(isOpening)));
+    for (const { cluster, last, misfits: found } of verdicts)
+      misfits.push(...(last || !guards.includes(cluster) ? found.filter(isOpening) : found));
     misfits.push(...widened.flatMap((range) => this.#lackOfSource(range, verdicts) ?? []));
     const lags = misfits.length > 0 ? [] : drained.map((range) => this.#lagsIn(range, verdicts));
     const sizes = verdicts.flatMap((it) => (concerned.has(it.cluster) ? it.sizes : []));

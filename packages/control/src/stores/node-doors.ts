@@ -63,6 +63,11 @@ export class DoorsAsked {
   }
 }
 
+/** The answers of the nodes that allow ports for stores. */
+export function hostsAmong(nodes: readonly NodeDoors[]): readonly IDoorsResponse[] {
+  return nodes.flatMap(({ doors }) => (doors?.firstPort ? doors : []));
+}
+
 /** Whether a node opens the doors of stores on a port. */
 export function allows({ firstPort, lastPort }: IDoorsResponse, port: number): boolean {
   return port >= firstPort && port <= lastPort;

@@ -3,11 +3,11 @@ import { hasChosenClients, isPrivate, type StoreRecord, unmatchedInStore } from 
 import type { IRestoreBegin, IRestoreStoreRequest, IStore } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
-import type { DoorsAsked } from "./node-doors.ts";
+import { type DoorsAsked, hostsAmong } from "./node-doors.ts";
 import { refuseUnauthenticated } from "./store-authentication.ts";
 import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
-import { acceptOpen, refuseExposure, withPrivacyOf } from "./store-privacy.ts";
+import { acceptOpen, refuseExposure, refuseUnknownSource, withPrivacyOf } from "./store-privacy.ts";
 import { refuseWiderResidency } from "./store-residency.ts";
 import { readZones } from "./store-views.ts";
 
@@ -82,10 +82,10 @@ export class StoreAdmission {
     { source, create, protocol }: IRestoreBegin,
     table: readonly StoreRecord[],
   ): Promise<void> {
-    if (source === undefined) return;
     const { name } = request;
     const root = create ? rootOf({ ...create, name }) : named(table, name).root;
     const zones = await readZones(this.#context);
+    if (source === undefined) return refuseUnknownSource(name, table, zones);
     refuseWiderResidency(zones, source, root);
     const isChosen = create ? isPrivate(create) || create.allowAll : request.acceptOpen;
     if (isChosen || protocol !== "etcd" || source.hasAuthentication) return;
@@ -109,7 +109,7 @@ export class StoreAdmission {
   async #hasTls(): Promise<boolean> {
     const nodes = await this.#doors.all();
     // A node without ports for stores says nothing of its TLS.
-    const hosts = nodes.flatMap(({ doors }) => (doors && doors.lastPort > 0 ? doors : []));
+    const hosts = hostsAmong(nodes);
     if (hosts.length === 0) return nodes.some(({ doors }) => doors === undefined);
     return hosts.some(({ lacksTls }) => !lacksTls);
   }

@@ -2,7 +2,7 @@ import type { StoreRecord } from "@meridian/tree";
 import { blocked } from "@meridian/wire";
 import { shell } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
-import { allows, type NodeDoors } from "./node-doors.ts";
+import { allows, hostsAmong, type NodeDoors } from "./node-doors.ts";
 
 /**
  * The wanted port or, for 0, the lowest unused one of the range that the most nodes allow. No port
@@ -14,7 +14,7 @@ export function choosePort(
   table: readonly StoreRecord[],
   nodes: readonly NodeDoors[],
 ): number {
-  const ranges = nodes.flatMap(({ doors }) => (doors?.firstPort ? doors : []));
+  const ranges = hostsAmong(nodes);
   const silent = nodes.filter(({ doors }) => doors === undefined).map(({ node }) => node);
   if (ranges.length === 0 && silent.length > 0)
     throw blocked(

@@ -7,6 +7,7 @@ import {
   type StoreRecord,
 } from "@meridian/tree";
 import { blocked, type IStore } from "@meridian/wire";
+import type { ZoneTable } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import { rootOf } from "./store-creation.ts";
 
@@ -62,6 +63,24 @@ export function refuseExposure(
     `the source is private, but store ${name} admits ${strangers}: give it the source's ` +
       shell`clients with \`meridian store set ${name}\` first, or ` +
       acceptOpen(name),
+  );
+}
+
+/**
+ * Refuses content of unknown origin for the store `name`, if other data needs protection.
+ * @throws {MeridianError}
+ */
+export function refuseUnknownSource(
+  name: string,
+  table: readonly StoreRecord[],
+  zones: ZoneTable,
+): void {
+  const others = table.filter((it) => it.name !== name);
+  const hasPrivate = others.some((it) => isPrivate(it) || it.privateUntilMs !== undefined);
+  if (!hasPrivate && !zones.isRestricted) return;
+  throw blocked(
+    "the restore does not say where its content comes from, which may be private or have a " +
+      "residency: upgrade the `meridian` command, or set `source` in the request",
   );
 }
 

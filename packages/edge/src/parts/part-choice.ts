@@ -1,5 +1,5 @@
 import { type Clock, partOf, type PartReads, Popularity } from "@meridian/serving";
-import { type Change, parentOf, type Tree } from "@meridian/tree";
+import { type Change, isAccountsPath, parentOf, type Tree } from "@meridian/tree";
 
 /** The system tables, which are always mirrored. */
 const tables = "/meridian";
@@ -218,8 +218,9 @@ function chosenOf(parts: readonly string[]): ChosenParts {
   return { prefixes: [tables, ...parts], parts: new Set(parts) };
 }
 
-/** Whether an edge with these parts mirrors a path. */
+/** Whether an edge with these parts mirrors a path. It always has the accounts of etcd roots. */
 export function hasPath(chosen: ChosenParts, path: string): boolean {
+  if (isAccountsPath(path)) return true;
   return path === tables || path.startsWith(`${tables}/`) || holderOf(chosen, path) !== undefined;
 }
 

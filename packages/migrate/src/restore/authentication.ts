@@ -1,31 +1,7 @@
+import { authenticationAt } from "@meridian/admin";
 import type { NodeRecord } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
-import { hasCode } from "@meridian/input";
-import {
-  accountsName,
-  type Authentication,
-  authenticationIn,
-  closingRoot,
-  isAccountsPath,
-  joinPath,
-  parentOf,
-} from "@meridian/tree";
-
-/** What etcd's authentication guards at a root: "absent" without users, "hidden" if denied. */
-export async function authenticationAt(
-  meridian: Pick<Meridian, "get">,
-  root: string,
-): Promise<Authentication | "absent" | "hidden"> {
-  try {
-    const { data } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
-    return authenticationIn(data);
-  } catch (error) {
-    // An eventual zone has neither strict reads nor an etcd door.
-    if (hasCode(error, "NO_NODE") || hasCode(error, "UNSUPPORTED")) return "absent";
-    if (hasCode(error, "PERMISSION_DENIED")) return "hidden";
-    throw error;
-  }
-}
+import { authenticationIn, closingRoot, isAccountsPath, parentOf } from "@meridian/tree";
 
 /**
  * Makes the authentication of an earlier release close its root, as `store restore` does. Only a

@@ -1,3 +1,4 @@
+import { authenticationAt } from "@meridian/admin";
 import type { KnownStore, NodeRecord, Surroundings } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { InputError } from "@meridian/input";
@@ -16,7 +17,6 @@ import {
 
 import { refuseOpenedKeys, type RestoredPart } from "../target-guards.ts";
 import { presenceOf } from "./ancestors.ts";
-import { authenticationAt } from "./authentication.ts";
 import { isSameStore, visibleStores } from "./stores.ts";
 
 /** A subtree of a backup, with what protected it. */

@@ -7640,8 +7640,9 @@ export interface IRestoreBegin {
   /** How many margins to add to ZooKeeper's sequence counters, which the source may have advanced. */
   readonly sequenceGaps: number;
   /**
-   * The store that the content comes from, if any. Private content is refused by a store that
-   * admits other clients, and restricted content by a root with a wider residency.
+   * The store that the content comes from; empty for another system. Private content is refused by
+   * a store that admits other clients, and restricted content by a root with a wider residency.
+   * Required if another store is or was private, or a zone has a residency.
    */
   readonly source: IStoreSource | undefined;
 }

@@ -1054,7 +1054,7 @@ export interface ITestAccessResponse {
   readonly denial: string;
   /** Whether the platform has no access rules. */
   readonly isOpen: boolean;
-  /** Whether the verdict ignores the stores, because the caller may not read their table. */
+  /** Whether a denial may be missing, since the table of stores or etcd's users were unreadable. */
   readonly ignoresStores: boolean;
 }
 /** Codec of TestAccessResponse. */

@@ -1,4 +1,5 @@
-import { addressFor, sleep, type TopologyNode } from "@meridian/serving";
+import { edgesHold } from "@meridian/routing";
+import { addressFor, isGroupMember, sleep, type TopologyNode } from "@meridian/serving";
 import { crash } from "@meridian/transport";
 import { accountsName, joinPath, mayHold, withoutTokenKey } from "@meridian/tree";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
@@ -9,35 +10,31 @@ import type { Store } from "../store/store.ts";
 const waitShare = 0.5;
 
 /**
- * Waits until the regions that mirror a root have its present accounts, and so close it too.
- *
- * A majority of a region's voters confirms for it. A member that then lacks the accounts has no
- * quorum, so it takes no write and learns no new value.
- * @throws {EtcdError} FAILED_PRECONDITION, which clients do not retry, with the missing regions.
+ * Waits until every node that holds a root has its present accounts, and so closes it too.
+ * @throws {EtcdError} FAILED_PRECONDITION, which clients do not retry, with the missing nodes.
  */
 export async function confirmClosed(store: Store, caller: Caller): Promise<void> {
-  const nodes = mirrorsOf(store);
-  if (nodes.length === 0) return;
-  const late = await unconfirmedAmong(nodes, store, caller);
-  const voters = nodes.filter(({ role }) => role === "regional-voter");
-  const regions = [...Map.groupBy(voters, ({ cluster }) => cluster)]
-    .filter(([, all]) => 2 * all.filter(({ node }) => late.includes(node)).length >= all.length)
-    .map(([region]) => region);
-  if (regions.length === 0) return;
+  const nodes = otherHoldersOf(store);
+  const late = nodes.length === 0 ? [] : await unconfirmedAmong(nodes, store, caller);
+  if (late.length === 0) return;
   const message =
-    `meridian: authentication is on, but not confirmed by ${regions.join(", ")}, which may still ` +
-    "serve the keys without it: repeat `etcdctl auth enable` as root until it succeeds";
+    `meridian: authentication is on, but not confirmed by ${late.toSorted().join(", ")}, which ` +
+    "may still serve the keys without it: repeat `etcdctl auth enable` as root until it succeeds";
   const options = { meridianCode: "REGION_UNAVAILABLE" } as const;
   throw new EtcdError(StatusCode.FAILED_PRECONDITION, message, options);
 }
 
-/** The members of the other regional clusters that hold the root. */
-function mirrorsOf({ node: { topology, place }, tree, root }: Store): readonly TopologyNode[] {
+/** The other members and edges that serve the root from their own data. */
+function otherHoldersOf({ node: { topology, place }, tree, root }: Store): readonly TopologyNode[] {
   const ownership = tree.ownership(root);
-  const { replicate } = ownership;
-  return topology.filter(({ role, cluster }) => {
-    if (!role.startsWith("regional") || cluster === place.cluster) return false;
-    return (replicate === "all" || replicate.includes(cluster)) && mayHold(ownership, cluster);
+  const { replicate, cluster: home } = ownership;
+  return topology.filter((other) => {
+    const { node, role, cluster } = other;
+    if (node === place.node) return false;
+    if (role === "edge") return edgesHold(ownership, cluster) && mayHold(ownership, other.region);
+    if (cluster === home) return true;
+    const isMirror = replicate === "all" || replicate.includes(cluster);
+    return !isGroupMember(other) && isMirror && mayHold(ownership, cluster);
   });
 }
 
