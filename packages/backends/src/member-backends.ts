@@ -151,6 +151,7 @@ export class MemberBackends {
         propose: (commands) => {
           return replica.soft.term === term ? replica.proposeBytes(...commands) : undefined;
         },
+        refuseCost: (command) => replica.proposals.refusalOf(command),
         touch: (session) => member.touch(session),
       },
       plans: this.#plans,

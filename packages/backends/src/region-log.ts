@@ -11,6 +11,8 @@ export interface LeadingMember {
   readonly lastIndex: () => number;
   /** Appends commands atomically, and returns the index of the first. */
   readonly propose: (commands: readonly Uint8Array[]) => number | undefined;
+  /** The refusal that a write would get for its cost, if it were proposed now. */
+  readonly refuseCost: (command: Command) => Extract<Operation, { kind: "refuse" }> | undefined;
   readonly touch: (session: number) => void;
 }
 

@@ -167,10 +167,10 @@ export class Raft {
     return proposeConfiguration(this.#core, configuration);
   }
 
-  /** The entries from an index that has not been compacted to the end of the log. */
-  entriesFrom(index: number): readonly Entry[] {
+  /** The entries from an index that has not been compacted to the log's end, or `bytesMax`. */
+  entriesFrom(index: number, bytesMax: number = Infinity): readonly Entry[] {
     const { log } = this.#core;
-    return index > log.lastIndex ? [] : log.entries(index, log.lastIndex + 1, Infinity);
+    return index > log.lastIndex ? [] : log.entries(index, log.lastIndex + 1, bytesMax);
   }
 
   /**

@@ -120,7 +120,7 @@ export class Applier {
       const command = isRead ? decodeCommand(entry.data) : undefined;
       // No transaction reports the dropped nodes of a moved store.
       const work = Math.max(changes, nodeCount - this.tree.nodeCount);
-      if (this.#mustPause(entry.index, command, work)) {
+      if (this.#mustPause(entry, command, work)) {
         this.#pauseBefore(entries.slice(entries.indexOf(entry)));
         break;
       }
@@ -151,7 +151,7 @@ export class Applier {
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes, changes);
   }
 
-  #mustPause(index: number, command: Command | undefined, changes: number): boolean {
+  #mustPause({ index, data }: Entry, command: Command | undefined, changes: number): boolean {
     // A replay is faster than the disk that takes its values, which would fill the memory.
     const { storage } = this.#options;
     if (storage.values.isBehind) return true;
@@ -163,6 +163,9 @@ export class Applier {
     if (writesZones(operation) && tree.nodeCount > stepChanges)
       return this.#countMoving(index) || index !== this.#pausedIndex;
     if (index === this.#pausedIndex) return false;
+    // Each znode that a command names or implies takes at least two bytes of it.
+    if (data.byteLength > 2 * stepChanges && tree.costs.of(command).znodes > stepChanges)
+      return true;
     return changes > stepChanges || tree.values.mayDeleteMore(operation, stepChanges, true);
   }
 

@@ -220,6 +220,7 @@ export class GroupMember implements ServingNode {
   #listen(): void {
     this.#noteSoleValues();
     this.replica.platform = () => this.platform;
+    this.replica.proposals.onRefused = (path) => this.sessions.pipeline.writes.countCostly(path);
     this.replica.isFounded = () => this.#founder.isFounded;
     this.replica.listen({
       onApplied: (_index, applied) => {

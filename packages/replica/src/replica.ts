@@ -25,7 +25,7 @@ import { PromiseRecord } from "./leadership/promise-record.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable, isOutdated } from "./membership/abilities-note.ts";
-import { permittedCommands } from "./forwarding/permitted-commands.ts";
+import { Proposals } from "./proposals/proposals.ts";
 import type { CountedPeers } from "./peers/counted-peers.ts";
 import { type LeaderNotice, PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
@@ -66,6 +66,8 @@ export class Replica {
   readonly counted: CountedPeers = new Map();
   /** How long the disk takes to sync the log. */
   readonly diskPace: DiskPace;
+  /** Admits commands to the log by their cost. */
+  readonly proposals: Proposals;
   readonly #persister: Persister;
   readonly #queue: WriteQueue;
   readonly #writes: WritePath;
@@ -154,8 +156,10 @@ export class Replica {
       onFailure: fail,
     });
     this.#applier = this.#newApplier();
+    this.proposals = new Proposals(this.#raft, this);
     this.#writes = new WritePath(options, this, {
       raft: this.#raft,
+      proposals: this.proposals,
       queue: this.#queue,
       outbox: this.#outbox,
       persister: this.#persister,
@@ -354,7 +358,7 @@ export class Replica {
 
   /**
    * Proposes the leader's own command, without retries. Returns its index, which is stable while
-   * this member leads, or undefined if it is not the leader or has too much uncommitted data.
+   * this member leads, or undefined if it is not the leader or has no room for it now.
    */
   propose(command: Command): number | undefined {
     return this.proposeBytes(encodeCommand(command));
@@ -363,7 +367,7 @@ export class Replica {
   /** Like `propose`, but atomically proposes encoded commands. Returns the index of the first. */
   proposeBytes(...commands: readonly Uint8Array[]): number | undefined {
     if (this.#persister.stalled || this.isOutdated) return undefined;
-    const outcome = this.#raft.propose(permittedCommands(commands, this.#applier.tree));
+    const outcome = this.proposals.propose(commands);
     this.#turns.wake();
     return outcome.accepted ? outcome.index : undefined;
   }

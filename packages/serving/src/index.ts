@@ -127,3 +127,5 @@ export {
   zoneBackupForTenants,
 } from "./backup-status.ts";
 export { backupStates } from "@meridian/tree";
+export { costTexts, isCostText } from "./writes/cost-texts.ts";
+export { mayDeleteRange } from "./codec/range-peek.ts";

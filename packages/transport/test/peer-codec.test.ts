@@ -125,6 +125,12 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       asked: fc.array(index),
       echoMs: fc.nat(),
       alarms: fc.array(fc.constant("disk-low")),
+      memory: fc.constant({
+        heapBytes: 1e9,
+        heldBytes: 2e9,
+        treeBytes: Infinity,
+        commandBytes: 3e9,
+      }),
       abilities: fc.array(fc.string({ unit: "grapheme-ascii" })),
     }),
     {

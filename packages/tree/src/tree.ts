@@ -5,7 +5,9 @@ import type { Command, Operation } from "./command.ts";
 import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
-import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
+import { type Footprint, footprintOf } from "./footprint.ts";
+import { growthOf } from "./costs/growth.ts";
+import { WriteCosts } from "./costs/write-costs.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
 import type { Surroundings } from "./records/unmatched-entries.ts";
@@ -52,6 +54,7 @@ export interface TreeRestorer {
 export class Tree extends PlacementView {
   /** The snapshots of other clusters that have arrived in part. */
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
+  readonly costs: WriteCosts;
   readonly ranges: TreeRanges;
   readonly stores: Stores;
   readonly queues: Readonly<Omit<State["nodes"]["queues"], "note">>;
@@ -77,6 +80,7 @@ export class Tree extends PlacementView {
     this.#state = state;
     this.versions = this.#state.versions;
     this.values = new ValueReader(this.#state, true);
+    this.costs = new WriteCosts(state);
     this.copies = this.#state.copies;
     this.stores = this.#state.stores;
     this.queues = this.#state.nodes.queues;
@@ -152,9 +156,10 @@ export class Tree extends PlacementView {
     return footprintOf(this.#state);
   }
 
-  /** Whether a write would grow the tree. */
+  /** Whether a write would grow the tree; see `growthOf`. */
   isGrowth(operation: Operation, exceptLocks: boolean = false): boolean {
-    return isGrowth(this.#state.nodes, operation, exceptLocks);
+    const { heapBytes, dataBytes } = growthOf(this.#state, operation, exceptLocks);
+    return heapBytes + dataBytes > 0;
   }
 
   /** Returns a refusal if a client's write exceeds the size limits, otherwise undefined. */

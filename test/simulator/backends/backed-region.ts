@@ -21,6 +21,7 @@ interface Options {
   readonly failover?: Partial<FailoverPolicy>;
   /** The guards of both backends. A new leader reads them anew. */
   readonly guards?: { needsClosedRoot: boolean; keepsData: boolean };
+  readonly memoryBudget?: GroupMemberOptions["memoryBudget"];
   readonly prepare?: (first: MemoryBackend) => void;
 }
 
@@ -47,7 +48,7 @@ export async function startRegion(seed: number, options: Options = {}) {
     regions.set(member.place.node, region);
     return { member: region.member, services: () => region.services(), stop: () => region.stop() };
   };
-  const group = await scene.group(plan, { make });
+  const group = await scene.group(plan, { make, memoryBudget: options.memoryBudget });
   await group.led();
   const status = () => group.leader?.status().backends ?? [];
   const tree = () => (group.leader ?? group.member(group.names[0] ?? "")).tree;

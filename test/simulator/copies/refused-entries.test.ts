@@ -22,3 +22,17 @@ test.for([1, 5])(
     expect(replica.tree.stat("/z")?.numChildren).toBe(300);
   },
 );
+
+test("a region copies a transaction that is too large for its memory in parts", async () => {
+  const { stage, client, done, run } = await staged();
+  const { replica } = stage.group(b).leader!;
+  vi.spyOn(replica.proposals, "commandBytes", "get").mockReturnValue(1024 * 1024);
+  const { copyCount } = replica.tree;
+  await done(client.create(`/z${"/a".repeat(600)}`, "", { parents: true }));
+  await run(10_000);
+  await done(client.create("/z/later"));
+  await run(2_000);
+  expect(replica.tree.copyCount).toBe(copyCount + 1);
+  expect(replica.tree.stat(`/z${"/a".repeat(600)}`)).toBeDefined();
+  expect(replica.tree.stat("/z/later")).toBeDefined();
+});

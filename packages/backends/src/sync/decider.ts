@@ -44,11 +44,24 @@ export class Decider {
     try {
       await guard(regionLog.settled());
       while (backlog.size > 0) await writeBehind(this.#connected);
-      while (!root.isChanging && open().length > 0) await this.#round(open());
+      while (!root.isChanging && open().length > 0) await this.#admit(open());
     } finally {
       gate.unclaim(root, offers);
     }
     return true;
+  }
+
+  /** Rejects the first offer if it costs too much: once the backend has it, the tree must too. */
+  async #admit(offers: readonly Offer[]): Promise<void> {
+    const { gate, regionLog } = this.#connected.context;
+    for (const [place, offer] of offers.entries()) {
+      const refusal = regionLog.member.refuseCost(offer.command);
+      if (refusal === undefined) continue;
+      if (place > 0) return await this.#round(offers.slice(0, place));
+      const { code = "QUOTA_EXCEEDED", message } = refusal;
+      return await gate.reject([offer], { code, message });
+    }
+    await this.#round(offers);
   }
 
   async #round(offers: readonly Offer[]): Promise<void> {

@@ -6,7 +6,7 @@ import type { Fate, OfferedWrite } from "@meridian/serving";
 import { ForwardInbox, type Intake } from "./forward-inbox.ts";
 import { ForwardOutbox } from "./forward-outbox.ts";
 import { LeaderWrites } from "./leader-writes.ts";
-import { permittedCommands } from "./permitted-commands.ts";
+import type { Proposals } from "../proposals/proposals.ts";
 import type { PeerOutbox } from "../peers/peer-outbox.ts";
 import type { Persister } from "../persister.ts";
 import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
@@ -30,6 +30,7 @@ interface Member {
 /** The parts of a replica that a `WritePath` depends on. */
 interface WriteParts {
   readonly raft: Raft;
+  readonly proposals: Proposals;
   readonly queue: WriteQueue;
   readonly outbox: PeerOutbox;
   readonly persister: Persister;
@@ -134,7 +135,9 @@ export class WritePath {
     if (leader !== this.#options.node) {
       for (let next = this.forwards.next(nowMs); next; next = this.forwards.next(nowMs)) {
         this.#forwardedTo = leader;
-        this.#parts.outbox.forward(leader, next);
+        const { outbox, proposals } = this.#parts;
+        if (!proposals.isUnguarded) outbox.forward(leader, next);
+        else outbox.forward(leader, { ...next, commands: proposals.screened(next.commands) });
         this.#member.traced?.forwarded(next.number, next.traceparents);
       }
       return;
@@ -192,8 +195,7 @@ export class WritePath {
   }
 
   #append(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
-    const { raft, applier } = this.#parts;
-    const outcome = raft.propose(permittedCommands(commands, applier.tree));
+    const outcome = this.#parts.proposals.propose(commands);
     if (!outcome.accepted) return outcome.reason === "overloaded" ? "overloaded" : "refused";
     this.#member.traced?.proposed(outcome.index, traceparents);
     return "accepted";

@@ -10,6 +10,8 @@ export interface MemoryBudget {
   readonly totalBytes: number;
   /** Whether the data on disk counts towards `totalBytes`, as it does for `limits.treeBytes`. */
   readonly countsStored?: boolean;
+  /** Heap for the tree and for the changes of one command together. Unlimited by default. */
+  readonly commandBytes?: number;
 }
 
 /**
@@ -63,15 +65,15 @@ const memoryMarks = [lowShare, 1, 1.125];
  */
 const hysteresis = 0.98;
 /**
- * Worst-case heap bytes per written byte, reached by writes that create empty nodes with short
- * names.
+ * The heap per written byte of writes that create empty nodes with short names. It slows down a
+ * flood of them before the leader has to refuse any; see `Room`.
  */
 const heapPerWrittenByte = 16;
 const underWayBytesMin = 64 * 1024;
 /** A disk needs room for the next snapshot, and for a quarter as much log until that is due. */
 const snapshotsOnDisk = 1.25;
 /** The heap counts twice towards a tree's memory, to allow for garbage. */
-const heapsInMemory = 2;
+export const heapsInMemory = 2;
 /** Old revisions get this much of a full disk, and this share of the tree's heap beside it. */
 const history = { bytesMin: 8 * 1024 * 1024, heapShare: 1 / 8 };
 

@@ -10,6 +10,12 @@ import {
 import type { Storage } from "@meridian/storage";
 import { Delays } from "@meridian/transport";
 import type { IGrowthBound } from "@meridian/wire";
+import {
+  boundsOf,
+  type MemoryBounds,
+  SmallestMemory,
+  unbounded,
+} from "../proposals/memory-bounds.ts";
 import type { Replica } from "../replica.ts";
 import {
   ampleCapacity,
@@ -47,6 +53,7 @@ const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 /** The dependencies of `MemberHealth`. */
 export interface HealthOptions {
   readonly place: { readonly node: NodeId; readonly cluster: string };
+  readonly role: string;
   readonly storage: Pick<Storage, "space" | "damage">;
   readonly comparison: { readonly alarm: AlarmKind | undefined; readonly isWrong: boolean };
   readonly memoryBudget?: MemoryBudget | undefined;
@@ -72,6 +79,7 @@ export class MemberHealth {
   readonly #replica: Replica;
   readonly #options: HealthOptions;
   readonly #members: ClusterAlarms;
+  readonly #memory: SmallestMemory;
   #kinds: readonly AlarmKind[] = [];
   #measuredAtBytes = 0;
   #hadRoomAtMs = -Infinity;
@@ -84,15 +92,22 @@ export class MemberHealth {
     this.#replica = replica;
     this.#options = options;
     this.#members = new ClusterAlarms(options.place.cluster);
+    const memory = new SmallestMemory(options.place.node);
+    this.#memory = memory;
     replica.contact.health = {
       alarms: () => this.#kinds,
-      onAlarms: (from, kinds) => {
+      memory: () => reported(memory.own),
+      smallestMemory: () => reported(replica.proposals.bounds),
+      onReport: (from, { alarms: kinds = [], memory: bounds }) => {
+        if (memory.hear(from, bounds)) this.#fitProposals();
         this.#members.hear(from, kinds, options.clock.nowMs());
         if (kinds.length > 0) this.#decide();
         return this.verdict.refusal ?? "";
       },
       hasReserve: () => this.verdict.hasReserve === true,
-      onVerdict: (refusal, hasReserve) => {
+      onAnswer: ({ growthRefusal: refusal = "", hasReserve = false, memory: bounds }) => {
+        if (memory.follow(bounds)) this.#fitProposals();
+        replica.proposals.isUnguarded = bounds === undefined && memory.own !== unbounded;
         this.verdict = refusal === "" ? healthy : { refusal, isExhausted: false, hasReserve };
       },
     };
@@ -136,6 +151,7 @@ export class MemberHealth {
     this.#measuredAtBytes = replica.appliedBytes;
     this.capacity = measure(replica.tree.footprint, storage.space(), memoryBudget, this.capacity);
     replica.fit(this.capacity);
+    this.#fitProposals();
     if (replica.tree.versions.total.bytes > 0) this.#fitHistory();
     const kinds = this.#present();
     const hadAlarms = this.#kinds.length > 0;
@@ -145,6 +161,14 @@ export class MemberHealth {
     if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
     // Such a leader cannot rebuild a member, and is not rebuilt itself while that one is missing.
     if (kinds.includes("value-lost") && replica.isLeader) void this.#leave("value");
+  }
+
+  #fitProposals(): void {
+    const { memoryBudget, role } = this.#options;
+    const { proposals, configuration } = this.#replica;
+    // A witness has no tree.
+    if (memoryBudget !== undefined && role !== "witness") this.#memory.own = boundsOf(memoryBudget);
+    proposals.fit(this.#memory.among(configuration));
   }
 
   /** Dropped revisions never return, so the disk must have lacked room for a while. */
@@ -243,4 +267,8 @@ export class MemberHealth {
     const unfit = members.having(kinds, configuration, nowMs);
     void handOver(unfit).finally(() => (this.#isHandingOver = false));
   }
+}
+
+function reported(bounds: MemoryBounds): MemoryBounds | undefined {
+  return bounds === unbounded ? undefined : bounds;
 }

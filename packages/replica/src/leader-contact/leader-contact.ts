@@ -1,7 +1,7 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
 import { ageMaxMs, type Clock, Freshness, SteadyClock, type Timings } from "@meridian/serving";
-import type { IRoundDigest } from "@meridian/wire";
+import type { IMemoryBounds, IRoundDigest } from "@meridian/wire";
 import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
@@ -22,13 +22,17 @@ const noReports: readonly [] = [];
 interface HealthExchange {
   /** Returns the kinds of this member's active alarms. */
   alarms(): readonly string[];
+  /** Returns this member's bounds, unless it has none. */
+  memory(): IMemoryBounds | undefined;
   /**
-   * On the leader: records the alarms of a member. Returns the reason writes that add data are
-   * refused, or "".
+   * On the leader: records the alarms and bounds of a member. Returns the reason writes that add
+   * data are refused, or "".
    */
-  onAlarms(from: string, kinds: readonly string[]): string;
-  /** On a follower: receives the leader's reason for refusing writes that add data, or "". */
-  onVerdict(growthRefusal: string, hasReserve: boolean): void;
+  onReport(from: string, report: LivenessReport): string;
+  /** On a follower: receives the leader's verdict and bounds. */
+  onAnswer(answer: LivenessAnswer): void;
+  /** On the leader: returns the bounds of the smallest member, unless there are none. */
+  smallestMemory(): IMemoryBounds | undefined;
   /** On the leader: see `Verdict`. */
   hasReserve(): boolean;
 }
@@ -230,7 +234,19 @@ export class LeaderContact {
     const offsetMs = this.#echoOffsetMs;
     const echoMs = offsetMs === undefined ? 0 : Math.floor(this.#clock.nowMs() + offsetMs);
     const digest = this.comparison?.unjudged;
-    return { sessions, sentAtMs, applied, wallMs, echoMs, abilities, asked, alarms, digest };
+    const memory = this.health?.memory();
+    return {
+      sessions,
+      sentAtMs,
+      applied,
+      wallMs,
+      echoMs,
+      abilities,
+      asked,
+      alarms,
+      digest,
+      memory,
+    };
   }
 
   /**
@@ -277,7 +293,7 @@ export class LeaderContact {
     const silences = (report.asked ?? []).map((session) => {
       return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
     });
-    const growthRefusal = this.health?.onAlarms(member, report.alarms ?? []) ?? "";
+    const growthRefusal = this.health?.onReport(member, report) ?? "";
     const answer = {
       sentAtMs,
       answeredAtMs,
@@ -287,6 +303,7 @@ export class LeaderContact {
       safeIndex,
       silences,
       growthRefusal,
+      memory: this.health?.smallestMemory(),
       digest: report.digest && this.comparison?.judge(member, report.digest),
       overdueMs: Math.max(0, Math.ceil(this.#clock.nowMs() - this.#mandateUntilMs)),
       hasReserve: growthRefusal !== "" && this.health?.hasReserve() === true,
@@ -323,7 +340,7 @@ export class LeaderContact {
     this.partitionState = answer.partitionState;
     this.safeIndex = answer.safeIndex;
     this.residueIndex = Math.max(this.residueIndex, answer.residueIndex ?? 0);
-    this.health?.onVerdict(answer.growthRefusal ?? "", answer.hasReserve === true);
+    this.health?.onAnswer(answer);
   }
 
   #noteAges({ ages }: LivenessAnswer, reportedAtMs: number): void {

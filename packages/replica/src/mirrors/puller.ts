@@ -12,6 +12,7 @@ import {
   type CopyProgress,
   gapOf,
   hasLongPath,
+  heapOfChanges,
   Holding,
   type LastSync,
   type Numbering,
@@ -70,6 +71,10 @@ const confirmMs = 400;
 
 /** The default for `heldBytesMax`: about 60,000 small nodes. */
 const heldBytesDefault = 32 * 1024 * 1024;
+/** The two shares of a copy are applied in one command, and then take four times as much heap. */
+const heldShare = 1 / 8;
+/** The heap of changes that every member can apply. */
+const harmlessBytes = 1024 * 1024;
 
 /**
  * Pulls the changes of one other cluster into this cluster's log. It runs on the leader,
@@ -121,6 +126,8 @@ export class Puller {
   #broken = false;
   /** Whether a proposal has failed. Nothing that came after it on its stream may be taken. */
   #hasDropped = false;
+  /** Whether the next transaction is too costly here, so that a snapshot must take its place. */
+  #needsCopy = false;
 
   /** The replica must be the leader and must have applied all entries from earlier terms. */
   constructor(options: PullerOptions) {
@@ -329,7 +336,7 @@ export class Puller {
     if (!isCertain) this.#proposed = this.#cursor();
     const replaces = this.#options.replaces && !this.isCopied;
     const copy = isCertain ? undefined : this.#copy;
-    const isCopying = replaces || copy !== undefined;
+    const isCopying = replaces || copy !== undefined || this.#needsCopy;
     this.#seeding = isCopying;
     this.#copiedAt = replaces ? Infinity : this.#copiedAt;
     // Parts that are still on their way through the log arrive again, and the tree ignores them.
@@ -343,7 +350,8 @@ export class Puller {
   }
 
   #onSeed(seed: ISeedRemote, costBytes: number): void {
-    const { heldBytesMax = heldBytesDefault } = this.#options;
+    const fittingBytes = Math.ceil(heldShare * this.#options.replica.proposals.commandBytes);
+    const { heldBytesMax = Math.min(heldBytesDefault, fittingBytes) } = this.#options;
     if (this.#isUnderOtherZones(seed)) {
       this.#follower.restart("the snapshot was taken with a different zone table");
       return;
@@ -357,6 +365,7 @@ export class Puller {
     const rules = { replaces, lastSync, heldBytesMax, guardsWrites: true };
     const seedRemote = { ...seed, ...rules, part: this.#part };
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
+    this.#needsCopy = false;
     if (this.#bringsOtherZones(seed)) this.#broken = true;
     if (seed.last) this.#endSeed(seed, replaces);
   }
@@ -453,6 +462,11 @@ export class Puller {
   ): void {
     const { origin, replica } = this.#options;
     const { incarnation, index: from } = this.#proposed;
+    if (isTooCostly(replica, transactions)) {
+      this.#needsCopy = true;
+      this.#drop("a transaction is too large for the memory of this cluster's smallest member");
+      return;
+    }
     const applyRemote = { origin, incarnation, from, to, transactions, range };
     const large =
       hasLongPath(range?.nodes ?? []) || transactions.some(({ changes }) => hasLongPath(changes));
@@ -493,4 +507,15 @@ export class Puller {
   #producerAgeMs(ages: readonly { readonly origin: string; readonly ageMs: number }[]): number {
     return ages.find((age) => age.origin === this.#options.origin)?.ageMs ?? Infinity;
   }
+}
+
+/** Whether transactions, which their home could apply, take more heap than a command has here. */
+function isTooCostly({ proposals }: Replica, transactions: readonly ITransaction[]): boolean {
+  const count = { znodes: 0, pathLength: 0 };
+  for (const { changes } of transactions) {
+    count.znodes += changes.length;
+    for (const { path } of changes) count.pathLength += path.length;
+  }
+  const heapBytes = heapOfChanges(count);
+  return heapBytes > harmlessBytes && heapBytes > proposals.commandBytes;
 }

@@ -43,6 +43,8 @@ export interface GroupOptions {
    */
   readonly make: (options: GroupMemberOptions, restart: Restart) => Part;
   readonly limits: Partial<MemberLimits>;
+  /** The memory of each member. Unlimited by default. */
+  readonly memoryBudget?: GroupMemberOptions["memoryBudget"];
   /** Limits on how much each tree keeps in memory. */
   readonly tree: Partial<TreeLimits>;
   /** Disk space for history that no longer fits in memory. */
@@ -374,6 +376,7 @@ export class Group {
       },
       version: "0.0.0",
       memoryBytes: () => 0,
+      memoryBudget: this.#options.memoryBudget,
       limits: {
         ...memberLimits,
         ...this.#options.limits,

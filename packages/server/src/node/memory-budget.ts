@@ -33,27 +33,29 @@ export function memoryLimitBytes(): number {
 
 /** Returns the tree sizes at which this node rejects writes that add data. */
 export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
+  const commandBytes = Math.floor(commandShare * usableBytes());
   if (limits.treeBytes !== undefined)
-    return { heapBytes: Infinity, totalBytes: limits.treeBytes, countsStored: true };
+    return { heapBytes: Infinity, totalBytes: limits.treeBytes, countsStored: true, commandBytes };
   const shareOf = (limit: number, base: number) => treeShare * Math.max(limit - base, limit / 4);
   return {
     heapBytes: shareOf(oldSpaceBytes(), baseHeapBytes),
     totalBytes: shareOf(memoryLimitBytes(), baseBytes),
+    commandBytes,
   };
 }
 
 /** The memory that the clients of this node share. See `AdmissionLimits`. */
-export function clientBudgets(): Record<
-  `${"answer" | "held" | "buffer" | "command"}Bytes`,
-  number
-> {
-  const bytes = Math.min(oldSpaceBytes(), memoryLimitBytes());
+export function clientBudgets(): Record<`${"answer" | "held" | "buffer"}Bytes`, number> {
+  const bytes = usableBytes();
   return {
     answerBytes: Math.floor(answerShare * bytes),
     heldBytes: Math.floor(heldShare * bytes),
     bufferBytes: Math.floor(bufferShare * bytes),
-    commandBytes: Math.floor(commandShare * bytes),
   };
+}
+
+function usableBytes(): number {
+  return Math.min(oldSpaceBytes(), memoryLimitBytes());
 }
 
 function oldSpaceBytes(): number {

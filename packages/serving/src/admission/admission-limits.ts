@@ -25,8 +25,6 @@ export interface AdmissionLimits {
   readonly heldBytes: number;
   /** Memory for open requests, and as much for unread output. A server derives it too. */
   readonly bufferBytes: number;
-  /** Heap for the tree and for the changes of one command together. A server derives it too. */
-  readonly commandBytes: number;
   /** Returns the number of clients for which the process's descriptors suffice. */
   readonly connectionsMax: () => number;
 }
@@ -46,7 +44,6 @@ export function admissionLimits({
   answerBytes = 512 * 1024 * 1024,
   heldBytes = 1024 * 1024 * 1024,
   bufferBytes = 256 * 1024 * 1024,
-  commandBytes = Infinity,
   connectionsMax = () => Infinity,
 }: GivenAdmissionLimits = {}): AdmissionLimits {
   return {
@@ -58,7 +55,6 @@ export function admissionLimits({
     answerBytes,
     heldBytes,
     bufferBytes,
-    commandBytes,
     connectionsMax,
   };
 }

@@ -76,7 +76,7 @@ export class Pipeline implements CallRecorders {
     this.reads = new Reads(member, clock);
     this.audit = record && new CallAudit(member, record);
     const { ledger } = this.admission;
-    this.writes = new Writes(member, clock, random, ledger, limits.commandBytes, this.audit);
+    this.writes = new Writes(member, clock, random, ledger, this.audit);
     this.settlement = new Settlement(member, clock);
     this.meter = meter;
     this.storeMeters = new StoreMeters(member, clock);

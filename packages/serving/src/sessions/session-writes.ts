@@ -172,7 +172,7 @@ export class SessionWrites {
       return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
     }
     if (isNew) this.#newFrom = sequence + 1;
-    const full = this.#refuseFull(operation);
+    const full = this.#node.writes.refuseGrowth(operation);
     if (full !== undefined && isNew) {
       this.#letOthersPass(request);
       return this.#settle(call, { error: encodeRefusal(full) });
@@ -227,14 +227,6 @@ export class SessionWrites {
     writes.submit({ kind: "attach-session", session, attachment, ticket: 0, branch }, (outcome) => {
       this.#settle(call, writes.responseOf(outcome, call.request.id));
     });
-  }
-
-  #refuseFull(operation: Operation): Refusal | undefined {
-    const { writes } = this.#node;
-    const { client, session } = this.#stream;
-    const full = writes.refuseGrowth(operation);
-    if (full !== undefined || client.store === undefined) return full;
-    return writes.refuseEphemerals(operation, session, client);
   }
 
   /**

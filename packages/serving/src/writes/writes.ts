@@ -20,7 +20,6 @@ import type { ServingNode } from "../serving-node.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { refuseOutside } from "../residency.ts";
-import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
@@ -75,8 +74,6 @@ export class Writes {
   readonly #clock: Clock;
   readonly #random: () => number;
   readonly #ledger: Ledger;
-  /** See `AdmissionLimits`. */
-  readonly #commandBytes: number;
   /** The number of writes that the queue last had room for. */
   #capacity = Infinity;
   /** By the root of a store. */
@@ -91,11 +88,9 @@ export class Writes {
     clock: Clock,
     random: () => number,
     ledger: Ledger,
-    commandBytes: number,
     audit: CallAudit | undefined,
   ) {
     this.audit = audit;
-    this.#commandBytes = commandBytes;
     ledger.provide("writes", () => this.#capacity);
     this.#ledger = ledger;
     this.#member = member;
@@ -147,27 +142,10 @@ export class Writes {
     return { code: "QUOTA_EXCEEDED", message, hint: "full" };
   }
 
-  /** Refuses a write of a door's session that would give it too many ephemeral znodes. */
-  refuseEphemerals(operation: Operation, session: number, client: FlowOwner): Refusal | undefined {
-    const parts = operation.kind === "multi" ? operation.operations : [operation];
-    const adds = parts.some((part) => part.kind === "create" && part.mode.startsWith("ephemeral"));
-    if (!adds) return undefined;
-    return this.#counted(client, refuseLargeOwner(this.#member.tree, session, this.#commandBytes));
-  }
-
-  /** Refuses a key-value write that leads to a command with more changes than the heap holds. */
-  #refuseLargeCommand({ operation, client }: UnnumberedWrite): Refusal | undefined {
-    if (operation.kind !== "values") return undefined;
-    const { tree } = this.#member;
-    let hasRange = false;
-    for (const step of operation.operations) {
-      hasRange ||= step.kind === "clear-keys";
-      if (step.kind !== "put" || !step.owner) continue;
-      const refusal = refuseLargeOwner(tree, step.owner, this.#commandBytes);
-      if (refusal && tree.values.get(step.path)?.stat.ephemeralOwner !== step.owner)
-        return this.#counted(client, refusal);
-    }
-    return hasRange ? refuseLargeDelete(tree, operation, this.#commandBytes) : undefined;
+  /** Counts a write at a path that this node, as the leader, has refused for its cost. */
+  countCostly(path: string): void {
+    const root = this.#member.tree.stores.sharingAt(path);
+    if (root !== undefined) this.#countRefusal(root, "data");
   }
 
   /**
@@ -369,7 +347,6 @@ export class Writes {
       this.#member.tree.refuseMisplaced(operation, write.layout) ??
       (client && this.audit?.backlog.isFull ? this.audit.refuseWrite(operation) : undefined) ??
       this.refuseGrowth(operation) ??
-      this.#refuseLargeCommand(write) ??
       (this.#member.hasSoleValues ? this.#member.tree.refuseUnreadable(operation) : undefined) ??
       (write.request && this.refuseRemembering("", "requests"));
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
@@ -411,11 +388,6 @@ export class Writes {
     const deadlineAtMs = this.#clock.nowMs() + defaultDeadlineMs;
     if (this.#submit({ operation, isDropped }, deadlineAtMs, done) !== undefined)
       done({ kind: "unavailable" });
-  }
-
-  #counted(client: FlowOwner | undefined, refusal: Refusal | undefined): Refusal | undefined {
-    if (refusal !== undefined) this.#countRefusal(client?.store ?? "", "data");
-    return refusal;
   }
 
   #countRefusal(store: string, resource: Resource): void {

@@ -6,6 +6,7 @@ import type {
   IRefoundRequest,
   IRefoundResponse,
   IDigestRound,
+  IMemoryBounds,
   IRoundDigest,
   ISettleMark,
 } from "@meridian/wire";
@@ -87,6 +88,8 @@ export interface LivenessReport {
   readonly asked?: readonly number[];
   /** The kinds of the follower's active alarms. */
   readonly alarms?: readonly string[];
+  /** What the follower can hold; absent if it has no bounds. */
+  readonly memory?: IMemoryBounds | undefined;
   /** The follower's digest in a round of comparison, until the leader has judged it. */
   readonly digest?: IRoundDigest | undefined;
 }
@@ -114,6 +117,8 @@ export interface LivenessAnswer {
   readonly growthRefusal?: string;
   /** Whether locks and elections may add data despite that. */
   readonly hasReserve?: boolean;
+  /** The lowest of each bound among the members; absent if there are none. */
+  readonly memory?: IMemoryBounds | undefined;
   /** For how long a quorum's confirmation of the leader is overdue; 0 or absent if it is not. */
   readonly overdueMs?: number;
   /** The leader's term, if writes forwarded for it take effect only as its entries; otherwise 0. */

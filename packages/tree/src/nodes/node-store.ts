@@ -66,6 +66,8 @@ export class NodeStore {
   /** Takes the large values. Without it, they stay in memory. */
   valueStore: ValueStore | undefined;
   storedBytesMin: number = storedBytesDefault;
+  /** Number of nodes that a session owns. */
+  ownedCount = 0;
   /** The number of nodes whose data is outside of memory, and its size. */
   readonly stored: { count: number; bytes: number } = { count: 0, bytes: 0 };
   readonly #nodes = new NodeMap();
@@ -490,12 +492,14 @@ export class NodeStore {
   #own(node: Znode, owner: number): void {
     const nodes = this.#owned.get(owner) ?? new SortedNodes<Znode>();
     nodes.add(node);
+    this.ownedCount += 1;
     this.#owned.set(owner, nodes);
   }
 
   #disown(node: Znode, owner: number): void {
     const nodes = this.#owned.get(owner);
     nodes?.remove(node);
+    this.ownedCount -= 1;
     if (nodes?.size === 0) this.#owned.delete(owner);
   }
 }

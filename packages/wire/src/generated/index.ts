@@ -808,6 +808,8 @@ export {
   type IForwardAnswer,
   LivenessReport,
   type ILivenessReport,
+  MemoryBounds,
+  type IMemoryBounds,
   DigestRound,
   type IDigestRound,
   RoundDigest,

@@ -863,6 +863,8 @@ export interface ILivenessReport {
   readonly echoMs: number;
   /** The sender's digest for a round of comparison. It is repeated until the leader has judged it. */
   readonly digest: IRoundDigest | undefined;
+  /** What the sender can hold. Absent from a witness. */
+  readonly memory: IMemoryBounds | undefined;
 }
 /** Codec of LivenessReport. */
 export const LivenessReport: Codec<ILivenessReport> = codec(
@@ -903,6 +905,11 @@ export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): v
     writeRoundDigest(m.digest, w);
     w.end(start);
   }
+  if (m.memory !== undefined) {
+    const start = w.begin(178);
+    writeMemoryBounds(m.memory, w);
+    w.end(start);
+  }
 }
 
 export function readLivenessReport(r: Reader): ILivenessReport {
@@ -915,6 +922,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
   const alarmsValue: string[] = [];
   let echoMsValue = 0;
   let digestValue: IRoundDigest | undefined;
+  let memoryValue: IMemoryBounds | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -951,6 +959,9 @@ export function readLivenessReport(r: Reader): ILivenessReport {
       case 170:
         digestValue = readNested(r, readRoundDigest);
         break;
+      case 178:
+        memoryValue = readNested(r, readMemoryBounds);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -965,6 +976,72 @@ export function readLivenessReport(r: Reader): ILivenessReport {
     alarms: alarmsValue,
     echoMs: echoMsValue,
     digest: digestValue,
+    memory: memoryValue,
+  };
+}
+
+/** The memory by which a leader admits writes. Infinity means no bound. */
+export interface IMemoryBounds {
+  /** Bound on the heap of the tree. */
+  readonly heapBytes: number;
+  /** Bound on twice that heap, plus the data in memory. */
+  readonly heldBytes: number;
+  /** Bound on twice that heap, plus all data. */
+  readonly treeBytes: number;
+  /** Heap for the tree and for the changes of one command together. */
+  readonly commandBytes: number;
+}
+/** Codec of MemoryBounds. */
+export const MemoryBounds: Codec<IMemoryBounds> = codec(
+  "MemoryBounds",
+  writeMemoryBounds,
+  readMemoryBounds,
+);
+
+export function writeMemoryBounds(m: Encodable<IMemoryBounds>, w: Writer): void {
+  if (m.heapBytes !== undefined && m.heapBytes !== 0) {
+    w.double(9, m.heapBytes);
+  }
+  if (m.heldBytes !== undefined && m.heldBytes !== 0) {
+    w.double(17, m.heldBytes);
+  }
+  if (m.treeBytes !== undefined && m.treeBytes !== 0) {
+    w.double(25, m.treeBytes);
+  }
+  if (m.commandBytes !== undefined && m.commandBytes !== 0) {
+    w.double(33, m.commandBytes);
+  }
+}
+
+export function readMemoryBounds(r: Reader): IMemoryBounds {
+  let heapBytesValue = 0;
+  let heldBytesValue = 0;
+  let treeBytesValue = 0;
+  let commandBytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 9:
+        heapBytesValue = r.double();
+        break;
+      case 17:
+        heldBytesValue = r.double();
+        break;
+      case 25:
+        treeBytesValue = r.double();
+        break;
+      case 33:
+        commandBytesValue = r.double();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    heapBytes: heapBytesValue,
+    heldBytes: heldBytesValue,
+    treeBytes: treeBytesValue,
+    commandBytes: commandBytesValue,
   };
 }
 
@@ -1131,6 +1208,8 @@ export interface ILivenessAnswer {
   readonly digestRound: IDigestRound | undefined;
   /** The report's digest with its verdict, once there is one. */
   readonly digest: IRoundDigest | undefined;
+  /** The lowest of each bound among the members. */
+  readonly memory: IMemoryBounds | undefined;
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -1204,6 +1283,11 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
     writeRoundDigest(m.digest, w);
     w.end(start);
   }
+  if (m.memory !== undefined) {
+    const start = w.begin(202);
+    writeMemoryBounds(m.memory, w);
+    w.end(start);
+  }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -1223,6 +1307,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const marksValue: ISettleMark[] = [];
   let digestRoundValue: IDigestRound | undefined;
   let digestValue: IRoundDigest | undefined;
+  let memoryValue: IMemoryBounds | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1274,6 +1359,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 194:
         digestValue = readNested(r, readRoundDigest);
         break;
+      case 202:
+        memoryValue = readNested(r, readMemoryBounds);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1295,6 +1383,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     marks: marksValue,
     digestRound: digestRoundValue,
     digest: digestValue,
+    memory: memoryValue,
   };
 }
 

@@ -3620,6 +3620,15 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 alarms: { rule: "repeated", type: "string", id: 6 },
                 echoMs: { type: "uint64", id: 20, protoName: "echo_ms" },
                 digest: { type: "RoundDigest", id: 21 },
+                memory: { type: "MemoryBounds", id: 22 },
+              },
+            },
+            MemoryBounds: {
+              fields: {
+                heapBytes: { type: "double", id: 1, protoName: "heap_bytes" },
+                heldBytes: { type: "double", id: 2, protoName: "held_bytes" },
+                treeBytes: { type: "double", id: 3, protoName: "tree_bytes" },
+                commandBytes: { type: "double", id: 4, protoName: "command_bytes" },
               },
             },
             DigestRound: {
@@ -3652,6 +3661,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 marks: { rule: "repeated", type: "SettleMark", id: 22 },
                 digestRound: { type: "DigestRound", id: 23, protoName: "digest_round" },
                 digest: { type: "RoundDigest", id: 24 },
+                memory: { type: "MemoryBounds", id: 25 },
               },
             },
             SessionSilence: {

@@ -1,4 +1,4 @@
-import { type ClusterView, notAdmitted, type Refusal } from "@meridian/serving";
+import { type ClusterView, isCostText, notAdmitted, type Refusal } from "@meridian/serving";
 import type { MeridianErrorCode } from "@meridian/wire";
 
 /** The gRPC status codes that the door returns. */
@@ -184,6 +184,7 @@ export function beyondHeap(message: string): EtcdError {
 /** Converts a node's refusal to an error, using etcd's equivalent if there is one. */
 export function errorOfRefusal(refused: Limit & Pick<Refusal, "code">): EtcdError {
   const { code, message } = refused;
+  if (isCostText(message)) return beyondHeap(message);
   const [, reason] = reasons.find(([known]) => known === code) ?? [];
   if (reason === "noSpace") return errorFor(reason, refused);
   if (reason !== undefined) return refusal(reason);

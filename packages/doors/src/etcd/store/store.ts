@@ -34,14 +34,7 @@ import { isHidden } from "../auth/rule-guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header, KeyValue } from "../protocol/messages.ts";
-import {
-  EtcdError,
-  beyondHeap,
-  errorOfRefusal,
-  moved,
-  refusal,
-  StatusCode,
-} from "../protocol/status.ts";
+import { EtcdError, errorOfRefusal, moved, refusal, StatusCode } from "../protocol/status.ts";
 import { zoneRootsIn } from "../moved/foreign-zones.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import { hasLeft, ownIdentities, type Write, type WriteCall } from "./write.ts";
@@ -496,7 +489,7 @@ function appliedOf(outcome: UnnumberedOutcome, index: number): Applied | EtcdErr
       const { code, message, hint = "" } = outcome.refusal;
       if (code === "MOVED") return unchanged({ kind: "failed", code, message, hint, parts: [] });
       if (code === "UNSUPPORTED") return new EtcdError(StatusCode.UNIMPLEMENTED, message);
-      return hint === "heap" ? beyondHeap(message) : errorOfRefusal(outcome.refusal);
+      return errorOfRefusal(outcome.refusal);
     }
   }
 }

@@ -174,11 +174,12 @@ test.each(kinds)("an ended stream that stays open holds no watch, at %s door", a
 });
 
 test("a range or a lease with more keys than the heap can delete is refused", async () => {
-  const live = await openDoors(1, root, undefined, { admission: { commandBytes: 600 * 1024 } });
+  const budget = { heapBytes: Infinity, totalBytes: Infinity, commandBytes: 600 * 1024 };
+  const live = await openDoors(1, root, undefined, {}, budget);
   const client = new RawClient(live.doors[0]!.address);
   onTestFinished(() => (client.close(), live.close()));
   const put = (part: number, lease: number) => {
-    const keys = Array.from({ length: 101 }, (_, at) => btoa(`/${part}/${at}`));
+    const keys = Array.from({ length: 100 }, (_, at) => btoa(`/${part}/${at}`));
     return client.call("KV/Txn", { success: keys.map((key) => ({ request_put: { key, lease } })) });
   };
   const remove = (key: string, end: string) =>
@@ -190,7 +191,7 @@ test("a range or a lease with more keys than the heap can delete is refused", as
   expect(texts.map((text) => text.includes("own 100 keys"))).toEqual([false, false, true]);
   for (const part of [1, 2, 3]) await put(part, 0);
   expect(JSON.stringify(await remove("/", "0"))).toContain("delete the range in parts");
-  expect(await remove("/3/", "/30")).toMatchObject({ message: { deleted: "101" } });
+  expect(await remove("/3/", "/30")).toMatchObject({ message: { deleted: "100" } });
 });
 
 test("transactions that compare many keys enter the log one at a time", async () => {

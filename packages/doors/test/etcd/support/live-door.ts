@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { GroupMember, MemberLimits } from "@meridian/replica";
+import type { GroupMember, MemberLimits, MemoryBudget } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
 import { crash } from "@meridian/transport";
 import type { Encodable, IChangeMembersRequest } from "@meridian/wire";
@@ -29,10 +29,11 @@ export async function openDoors(
   root = "/regions/us-west/etcd",
   security?: EtcdDoorOptions["security"],
   limits: Partial<MemberLimits> = {},
+  memoryBudget?: MemoryBudget,
 ): Promise<LiveDoors> {
   const plan = { cluster: "us-west", voters };
   const scene = new Scene(1, [plan]);
-  const group = await scene.group(plan, { limits });
+  const group = await scene.group(plan, { limits, memoryBudget });
   await group.led();
   let isOpen = true;
   const running = run(scene, () => isOpen);

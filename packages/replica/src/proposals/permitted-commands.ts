@@ -9,7 +9,6 @@ export function permittedCommands(
   commands: readonly Uint8Array[],
   tree: Tree,
 ): readonly Uint8Array[] {
-  if (!tree.isRestricted) return commands;
   return commands.map((bytes) => {
     const standIn = tree.standInFor(decodeCommand(bytes));
     return standIn === undefined ? bytes : encodeCommand(standIn);
