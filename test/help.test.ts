@@ -33,7 +33,7 @@ test("--help lists every command, by the two ways, and `store` first", async () 
   expect(out).toMatch(/\n\nReplace etcd or ZooKeeper.*:\n {2}store [^]*\n\nBuild for several/);
   const listed = [...out.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name = ""]) => name);
   const all = createProgram("text").commands.map((command) => command.name());
-  expect(listed.toSorted()).toEqual(all.filter((name) => name !== "__complete").toSorted());
+  expect(listed.toSorted()).toEqual(all.filter((name) => !name.startsWith("__")).toSorted());
 });
 
 test("`help` alone names the two ways and the pages, within 80 columns", async () => {

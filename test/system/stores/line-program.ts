@@ -29,7 +29,12 @@ export class LineProgram implements Disposable {
 
   /** Sends a line to its input. */
   tell(line: string): void {
-    this.#child.stdin?.write(`${line}\n`);
+    this.press(`${line}\n`);
+  }
+
+  /** Sends keys to its input, such as Ctrl-C at a terminal. */
+  press(keys: string): void {
+    this.#child.stdin?.write(keys);
   }
 
   [Symbol.dispose](): void {

@@ -22,6 +22,10 @@ export function addRecipeCommands(program: Command): void {
     const { elect } = await import("../recipe/elect.ts");
     process.exitCode = await elect(path, command, options);
   });
+  program.command("__watchdog", { hidden: true }).action(async () => {
+    const { watch } = await import("../recipe/watchdog/watch.ts");
+    process.exitCode = await watch();
+  });
 }
 
 function recipe(
@@ -41,7 +45,7 @@ function recipe(
     .option("--name <name>", "holder name shown to other clients (default: host and process ID)")
     .option(
       "--session-timeout <time>",
-      "time after which the next contender takes over if this process dies (default: 10s)",
+      "time after which the next contender takes over if this process dies (default: 12s)",
       duration(1),
     )
     .option("--outlive-parent", "keep running after the parent process exits")
@@ -53,13 +57,23 @@ Environment of the command:
                            protected resource reject lower ones
   $MERIDIAN_HELD_NODE      path of the holder's znode; a multi that checks it
                            succeeds only while it is held
+  $MERIDIAN_GUARDS         marks the command's children; leave it in place
 
-The command gets SIGTERM, then SIGKILL after two seconds, if the lock or
-leadership is lost, or if the parent of meridian exits. Use --outlive-parent for
-background jobs. meridian exits with the command's exit code, with 128 plus the
-number of the signal that killed it, or with 3 if the command never ran. A
-paused or swapped-out holder cannot notice a loss: only the fencing token
-protects against that.
+The command and all that it starts get SIGTERM, and SIGKILL at most two seconds
+later, if the lock or leadership is lost or about to expire, or if meridian or
+its parent exits. A watchdog process sends both, also while meridian is stopped,
+as by Ctrl-Z. Use --outlive-parent for background jobs. Children that outlast
+the command by a second are terminated too, before the lock is released.
+
+meridian exits with the command's exit code, with 128 plus the number of the
+signal that killed it, or with 3 if the command never ran.
+
+Only the fencing token protects against work beside the next holder:
+  - for two seconds after an operator ends the session or deletes the znode
+  - after the machine was paused, or both meridian and its watchdog were killed
+  - by another user's process (sudo), a service (docker), or another machine
+  - by a child that has lost both its parent and $MERIDIAN_GUARDS; outside
+    Linux, by any child that has lost its parent
 
 Examples:
 ${examples.map((example) => `  $ meridian ${example}`).join("\n")}`,

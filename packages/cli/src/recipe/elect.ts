@@ -22,14 +22,15 @@ export async function elect(
   const untilMs = performance.now() + (waitMs ?? Infinity);
   const data = nameOf(options);
   const orphaned = options.outliveParent === true ? never() : parentGone();
-  return withMeridian(sessionOf(options), async (meridian) => {
+  const session = sessionOf(options);
+  return withMeridian(session, async (meridian) => {
     for (;;) {
       try {
         const deadlineMs = Math.max(0, untilMs - performance.now());
         await using leadership = await waiting(orphaned, (signal) =>
           meridian.election(path).elect({ data, signal, deadlineMs }),
         );
-        return await runGuarded(command, leadership, orphaned);
+        return await runGuarded(command, leadership, orphaned, session.sessionTimeoutMs);
       } catch (error) {
         if (hasCode(error, "DEADLINE") && performance.now() >= untilMs) {
           const message = `${path}: not elected within ${waitMs} ms`;

@@ -18,14 +18,16 @@ export async function lock(
   const deadlineMs = waitMsOf(options);
   const data = nameOf(options);
   const orphaned = options.outliveParent === true ? never() : parentGone();
-  return withMeridian(sessionOf(options), async (meridian) => {
+  const session = sessionOf(options);
+  return withMeridian(session, async (meridian) => {
     const both = meridian.readWriteLock(path);
     await using held = await waiting(orphaned, (signal) => {
       const how = { data, signal, deadlineMs };
       if (deadlineMs === undefined) return options.shared ? both.read(how) : both.write(how);
       return options.shared ? both.tryRead(how) : both.tryWrite(how);
     });
-    if (held !== undefined) return await runGuarded(command, held, orphaned);
+    if (held !== undefined)
+      return await runGuarded(command, held, orphaned, session.sessionTimeoutMs);
     const message = `${path} was not acquired within ${deadlineMs} ms`;
     throw new CommandError(exitCodes.unavailable, "DEADLINE", message);
   });

@@ -27,10 +27,10 @@ export interface LockOptions extends GuardOptions {
 }
 
 /**
- * Default session timeout for a lock or leadership: long enough to survive a global leader change,
- * and short enough for a quick takeover.
+ * Default session timeout for a lock or leadership: long enough to survive a global leader change
+ * before the command gets SIGTERM, and short enough for a quick takeover.
  */
-const sessionTimeoutMs = 10_000;
+const sessionTimeoutMs = 12_000;
 
 /** Returns the connection options for the session that holds the lock or leadership. */
 export function sessionOf(options: GuardOptions): GuardOptions & {
@@ -38,6 +38,9 @@ export function sessionOf(options: GuardOptions): GuardOptions & {
   readonly sessionTimeoutMs: number;
   readonly waitMs: number | undefined;
 } {
+  if (process.platform === "win32") {
+    throw usageError("on Windows, a command cannot be ended with its lock: run meridian in WSL");
+  }
   const { sessionTimeout = sessionTimeoutMs } = options;
   // `timeout` limits the whole wait, and must not become the deadline of each request.
   const limits = { timeout: undefined, waitMs: waitMsOf(options) };

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { parentOf } from "./watchdog/process-table.ts";
 
 const pollMs = 500;
 
@@ -30,14 +30,4 @@ export function never(): AbortSignal {
 function ancestors(): string {
   const { ppid } = process;
   return process.env["npm_lifecycle_event"] === undefined ? `${ppid}` : `${ppid} ${parentOf(ppid)}`;
-}
-
-/** Returns another process's parent PID from /proc, or "" if it is unavailable. */
-function parentOf(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1] ?? "";
-  } catch {
-    return "";
-  }
 }

@@ -96,8 +96,13 @@ export class HeldNode {
    * Whether the session is guaranteed to keep the node now, according to the client's own clock.
    */
   get isAlive(): boolean {
-    if (!this.mayLive) return false;
-    return this.#context.runtime.nowMs() < (this.#holder?.leaseEndsAtMs ?? -Infinity);
+    return this.aliveForMs > 0;
+  }
+
+  /** How much longer the session is guaranteed to keep the node, or 0. */
+  get aliveForMs(): number {
+    if (!this.mayLive) return 0;
+    return Math.max(0, (this.#holder?.leaseEndsAtMs ?? -Infinity) - this.#context.runtime.nowMs());
   }
 
   /** The error to report once the node is lost. */

@@ -39,6 +39,14 @@ export abstract class Held implements AsyncDisposable {
   }
 
   /**
+   * How much longer the session is certain to last, even if no server answers any more. It is 0
+   * once `isHeld` is false.
+   */
+  get heldForMs(): number {
+    return this.isHeld ? this.#node.aliveForMs : 0;
+  }
+
+  /**
    * An operation that makes a `multi` succeed only while this client is the holder. Within the
    * znode's cluster, it is as strong as a fencing token.
    */

@@ -246,6 +246,18 @@ test("the end of the session is the end of the lock, and the holder hears of it"
   expect(below(scene, path)).toEqual([other.path]);
 });
 
+test("a holder knows how much longer its lock is certain to last", async () => {
+  const scene = await recipeScene(1);
+  const lock = await acquired(scene, 0);
+  const { heldForMs } = lock;
+  expect(heldForMs).toBeGreaterThan(0);
+  expect(heldForMs).toBeLessThan(Infinity);
+  await scene.fleet.runtime.run(10);
+  expect(lock.heldForMs).toBe(heldForMs - 10);
+  await scene.fleet.runtime.until(lock.release());
+  expect(lock.heldForMs).toBe(0);
+});
+
 test("a lock that was lost is not held again, whatever session follows", async () => {
   const scene = await recipeScene(1);
   const { fleet, path } = scene;
