@@ -180,7 +180,9 @@ export class Proposals {
 }
 
 /** Whether a command brings changes that another cluster or a backend has committed. */
-function isCopy({ decided, operation: { kind } }: Command): boolean {
+function isCopy({ decided, identities, operation: { kind } }: Command): boolean {
+  // An imported znode must not stay open because its list was refused.
+  if (kind === "set-acl" && identities?.includes("super:backend") === true) return true;
   return decided !== undefined || kind === "apply-remote" || kind === "seed-remote";
 }
 

@@ -139,3 +139,14 @@ test("short writes are not decoded while there is room", async () => {
   expect(await write(...times(3, (at) => deep(at, 3)))).toEqual(["", "", ""]);
   expect(estimate).not.toHaveBeenCalled();
 });
+
+test("the access control list of an imported znode is never refused", async () => {
+  const { leader } = await started({ heapBytes: 1 });
+  const acl = times(20_000, (at) => ({ permissions: 31, scheme: "digest", id: `${at}:x` }));
+  const operation = { kind: "set-acl", path: root, acl, version: -1 } as const;
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
+  const refusals = ["super:node", "super:backend"].map((identity) => {
+    return leader.replica.proposals.refusalOf({ ...issued, identities: [identity] })?.kind;
+  });
+  expect(refusals).toEqual(["refuse", undefined]);
+});
