@@ -352,6 +352,11 @@ test("a root that has failed over is one finding, however many backends it has",
   expect(backendRoots(fleet)).toMatchObject([{ region: "b", ...record, stores }]);
 });
 
+test("a backend with credentials whose root is open is a notice", () => {
+  const fleet = polledFleet({ said: { b1: { backends: [{ ...etcd, open: true }] } } });
+  expect(fleetHealth(fleet).findings).toMatchObject([{ kind: "open", isNotice: true }]);
+});
+
 test("what a deposed leader says of the authority is ignored", () => {
   const a1 = { backends: [{ ...etcd, authority: "meridian", epoch: 2, successor: etcd.name }] };
   const a2 = { leader: "a2", state: "leader", term: 2, backends: [{ ...etcd, epoch: 3 }] };

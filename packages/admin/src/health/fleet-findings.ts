@@ -32,7 +32,7 @@ interface Parts {
 }
 
 /** The kinds that a region's leader reports for the whole region. */
-const regionKinds: readonly FindingKind[] = ["cut-off", "backend-away", "backend-differs"];
+const regionKinds: readonly FindingKind[] = ["cut-off", "backend-away", "backend-differs", "open"];
 
 /** Lists what is wrong or not known, most severe first. Omits what follows from another finding. */
 export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Finding[] {
