@@ -13,6 +13,7 @@ import { forEachInFlight } from "./in-flight.ts";
 import { guardedAncestors } from "./restore/ancestors.ts";
 import { closingRoots } from "./restore/authentication.ts";
 import { atPresentHomes } from "./restore/homes.ts";
+import { withoutOutgrownCounters } from "./restore/later-shares.ts";
 import { withAcceptedEntries } from "./restore/refused-entries.ts";
 import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore/rules.ts";
 import type { Unrestored } from "./restore/table.ts";
@@ -101,7 +102,8 @@ export async function restoreBackup(
     meridian,
     data.filter((node) => !left.has(node.path)),
   );
-  const others = await withStoreQuotas(meridian, values.nodes);
+  const counters = await withoutOutgrownCounters(meridian, values.nodes);
+  const others = await withStoreQuotas(meridian, counters.nodes);
   const accepted = await withAcceptedEntries(meridian, others);
   const rules = await restoreRulesFirst(meridian, accepted.nodes, choices);
   const closed = await closingRoots(meridian, rules.nodes);
@@ -118,7 +120,7 @@ export async function restoreBackup(
     unchanged:
       zones.unchanged + rules.unchanged + rest.unchanged + zones.nodes.length - data.length,
     refused: [
-      ...[homes, zones, { refused }, values].flatMap((it) => it.refused),
+      ...[homes, zones, { refused }, values, counters].flatMap((it) => it.refused),
       ...rest.refused.map(withAclRemedy),
     ],
     kept,

@@ -62,3 +62,17 @@ test("a counter comes back into another kind of zone with the same layout", asyn
   expect(await restore()).toMatchObject({ refused: [], unrestored: [] });
   expect(await done(client.counter("/z/c").get())).toBe(5);
 });
+
+test("a counter to which another region has added since is refused, not left at a sum", async () => {
+  const { client, stage, done, run, restore } = await changedSinceBackup(lww, lww, async (it) => {
+    await it.counter("/z/c").add(5);
+  });
+  await done(stage.client("apac").client.counter("/z/c").add(1_000));
+  await run(2_000);
+  const reason = expect.stringContaining("meridian delete -r /z/c");
+  expect((await restore()).refused).toEqual([{ path: "/z/c", reason }]);
+  expect(await done(client.counter("/z/c").get())).toBe(1_000);
+  await done(client.delete("/z/c", { recursive: true }));
+  expect((await restore()).refused).toEqual([]);
+  expect(await done(client.counter("/z/c").get())).toBe(5);
+});
