@@ -1,5 +1,5 @@
 import type { GroupMember } from "@meridian/replica";
-import { inStep, type Log } from "@meridian/serving";
+import { type AttachedBackend, inStep, type Log } from "@meridian/serving";
 import type { AdminHandlers } from "@meridian/transport";
 import { areNested } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
@@ -102,18 +102,23 @@ export class MemberBackends {
   }
 
   /** See `ServingNode`. */
-  backendIn(path: string): string | undefined {
+  backendsIn(path: string): readonly AttachedBackend[] {
     const { tree, place } = this.#member;
     const { zone, cluster } = tree.ownership(path);
-    if (cluster !== place.cluster) return undefined;
+    if (cluster !== place.cluster) return [];
     return this.#plans
       .filter(({ root, backends }) => {
         return (
           tree.ownership(root).zone === zone || backends.some(({ top }) => areNested(path, top))
         );
       })
-      .map((plan) => new RecordReader(plan).read(tree).authority)
-      .find((authority) => authority !== ownStore);
+      .flatMap((plan) => {
+        const { root, backends } = plan;
+        const { authority } = new RecordReader(plan).read(tree);
+        const names = new Set([authority, ...backends.map(({ name }) => name)]);
+        names.delete(ownStore);
+        return [...names].map((name) => ({ name, root, isPrimary: name === authority }));
+      });
   }
 
   #view() {

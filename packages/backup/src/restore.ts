@@ -147,7 +147,7 @@ async function reset(
   const missing = node.access ?? (now.stat.aversion === 0 ? undefined : node.laterAccess);
   // This client counts as anyone, and has just read the node.
   if (!permits(missing, permission.read, [])) {
-    throw new Error("anyone may read this znode now, unlike in the backup: delete it, and repeat");
+    throw new Error("anyone may read this znode now, unlike in the source: delete it, and repeat");
   }
   // A key that was put on a mere parent is later than the backup, and stays.
   const isParent = container === true && bytes.byteLength === 0;

@@ -77,7 +77,9 @@ async function zonesAround(meridian: Meridian, path: string): Promise<readonly Z
   const zones = table.zones.filter(({ prefix }) => {
     return prefix.includes("{") || isWithin(prefix, path) || isWithin(path, prefix);
   });
-  return zones.some(({ residency }) => residency !== undefined) ? zones : [];
+  return zones.some(({ residency, edge }) => residency !== undefined || edge === "none")
+    ? zones
+    : [];
 }
 
 async function hasAccessRules(meridian: Meridian): Promise<boolean> {

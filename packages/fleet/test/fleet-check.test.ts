@@ -75,8 +75,8 @@ test.for([
   ['tokens: { secrets: /a, admins: ["group:ops-*"] }', "* is no wildcard"],
   ['tokens: { secrets: /a, admins: ["user:ann, user:bob"] }', "names several identities"],
   [
-    'tokens: { issuers: [{ issuer: i, jwks: /k, audience: m, prefix: corp }], admins: ["group:ops"] }',
-    "write group:corp:ops",
+    'tokens: { issuers: [{ issuer: i, jwks: /k, audience: m, prefix: x }], admins: ["user:an"] }',
+    "write user:x:an",
   ],
   [limit("meridian://shop/any/client/*"), "* is no wildcard"],
   [limit("meridian://shp/any/client/web"), "this platform is shop"],

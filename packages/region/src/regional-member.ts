@@ -112,7 +112,7 @@ export class RegionalMember {
     return {
       hasBackends,
       ...(hasBackends && { barrier: (...read) => this.#backends.reads?.barrier(...read) }),
-      backendIn: (path) => this.#backends.backendIn(path),
+      backendsIn: (path) => this.#backends.backendsIn(path),
       backendStatus: () => this.#backends.status,
       awaiting: (write) => this.#acks.await(write),
       isCutOff: (group) => this.#isCutOff(group),

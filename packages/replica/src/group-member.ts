@@ -21,6 +21,7 @@ import {
   type Place,
   type Lacking,
   prepareDigest,
+  type AttachedBackend,
   quotasResponse,
   ReaderBalance,
   type ReadLeases,
@@ -406,8 +407,8 @@ export class GroupMember implements ServingNode {
     return this.tier.isReturning?.() ?? false;
   }
 
-  backendIn(path: string): string | undefined {
-    return this.tier.backendIn?.(path);
+  backendsIn(path: string): readonly AttachedBackend[] {
+    return this.tier.backendsIn?.(path) ?? [];
   }
 
   onZones(): void {

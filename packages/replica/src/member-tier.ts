@@ -3,7 +3,7 @@ import type { Encodable, IBackendStatus } from "@meridian/wire";
 
 /** What a tier adds to a group member. None of it is called while the member is constructed. */
 export interface MemberTier extends Partial<
-  Pick<ServingNode, "barrier" | "backendIn" | "isCutOff">
+  Pick<ServingNode, "barrier" | "backendsIn" | "isCutOff">
 > {
   /** Whether a backend may order writes, and so keep one that the log lacks. */
   readonly hasBackends?: boolean;

@@ -38,7 +38,7 @@ export {
 export { decodeCommand, encodeCommand, operationOf } from "./codec/command-codec.ts";
 export { decodeLoss } from "./codec/replicated-value-codec.ts";
 export { type Log, silentLog } from "./log.ts";
-export type { ServingNode, ForkPoint, Place } from "./serving-node.ts";
+export type { AttachedBackend, ServingNode, ForkPoint, Place } from "./serving-node.ts";
 export { ageMaxMs, Freshness } from "./staleness/freshness.ts";
 export { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
 export { encodeRefusal, type Refusal } from "./refusal.ts";

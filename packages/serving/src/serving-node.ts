@@ -161,8 +161,8 @@ export interface ServingNode {
    * stores all data allowed in its region.
    */
   reads?(path: string): boolean;
-  /** The backend that orders writes in a path's zone, if any. */
-  backendIn?(path: string): string | undefined;
+  /** The backends in a path's zone. */
+  backendsIn?(path: string): readonly AttachedBackend[];
   /** Records a keep-alive from a session's client. */
   touch(session: number): void;
   /** See `ClusterView.askSilence`. Absent on an edge. */
@@ -178,4 +178,12 @@ export interface ServingNode {
 /** The position that a node has reached in the history of its own cluster. */
 export function positionOf({ place, incarnation, tree }: ServingNode): Position {
   return { cluster: place.cluster, incarnation, index: tree.appliedIndex };
+}
+
+/** An etcd, a ZooKeeper or a Consul that has the data of a root. */
+export interface AttachedBackend {
+  readonly name: string;
+  readonly root: string;
+  /** Whether it orders the root's writes. Otherwise it is a standby. */
+  readonly isPrimary: boolean;
 }

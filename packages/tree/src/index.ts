@@ -43,7 +43,7 @@ export {
   hasChosenClients,
   sourceMark,
   sourceOf,
-  strictestResidency,
+  strictestRestrictions,
   unmatchedInStore,
 } from "./stores/store-choice.ts";
 export { admitsAll, isPrivate, isTenant, noRole, passedDoorOf } from "./access/tenants.ts";
@@ -74,6 +74,7 @@ export {
   isSameAccess,
   permission,
   permits,
+  widens,
 } from "./nodes/access-list.ts";
 export { hasIpv6Address } from "./access/ip-networks.ts";
 export { nullData, parseCounter, parseJson } from "@meridian/merge";

@@ -92,7 +92,7 @@ export {
 } from "./placement/placement.ts";
 export { changesBetween, type RecentChanges, recentChanges } from "./placement/recent-changes.ts";
 export { type ChangedRange, concernsData, partedTemplates, planChange } from "./planner.ts";
-export { mayHold, restrictsMore } from "./residency.ts";
+export { type Confinement, lostConfinement, mayHold, restrictsMore } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
 export { shell } from "./shell.ts";

@@ -98,3 +98,17 @@ function isListOfNames(value: unknown): value is readonly string[] {
   if (!Array.isArray(value) || value.length === 0) return false;
   return value.every((name) => typeof name === "string" && name !== "");
 }
+
+/** What keeps a zone's data from callers and edges, beside its residency. */
+export interface Confinement {
+  readonly isClosed?: boolean | undefined;
+  readonly isKeptFromEdges?: boolean | undefined;
+}
+
+/** The flags of `zone put` that `after` lacks to confine data as `before` does, or undefined. */
+export function lostConfinement(before: Confinement, after: Confinement): string | undefined {
+  const flags = [];
+  if (before.isClosed === true && after.isClosed !== true) flags.push("--outside refused");
+  if (before.isKeptFromEdges === true && after.isKeptFromEdges !== true) flags.push("--edge none");
+  return flags.join(" ") || undefined;
+}

@@ -184,7 +184,7 @@ test("`auth enable` fails until a region that holds the root has confirmed", asy
       link(region, other, { cut: isCut });
   };
   cut(b, true);
-  const unconfirmed = `authentication is on, but not confirmed by ${made.stage.group(b).names[0]}, which`;
+  const unconfirmed = `authentication is on, but not confirmed by ${b}-1, which`;
   await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);
   expect(treeOf(a).stores.guard?.closedRoots).toEqual([root]);
   await expect(call("Auth/AuthEnable")).rejects.toThrow(unconfirmed);

@@ -150,6 +150,23 @@ test("a restore returns no user, password or permission that has been withdrawn"
   expect(restored.state).toBe("serving");
 });
 
+test("a restore returns no entry of an ACL that has been withdrawn", async () => {
+  const { create, restore, done } = await storeStage();
+  const entry = (id: string, permissions = 31) => ({ scheme: "sasl", id, permissions });
+  const contentWith = (...entries: readonly ReturnType<typeof entry>[]): StoreContent => {
+    const nodes = [top, entries.length === 0 ? key : { ...key, access: { entries } }];
+    return { ...plain, protocol: "zookeeper", nodes };
+  };
+  await create("s", { protocol: "zookeeper" });
+  await done(restore("s", contentWith(entry("own"), entry("reader", 1))));
+  for (const wider of [[], [entry("fired")], [entry("reader", 3)]]) {
+    const refusal = /ACL of \/key.*--accept-open/;
+    await expect(done(restore("s", contentWith(...wider)))).rejects.toThrow(refusal);
+  }
+  await done(restore("s", contentWith(entry("own", 1), entry("own", 2))));
+  expect((await done(restore("s", contentWith(), { acceptOpen: true }))).state).toBe("serving");
+});
+
 test("without TLS a new store needs no choice, also beside nodes that host no stores", async () => {
   const { create } = await storeStage((part) => {
     if (part.member.place.cluster !== "global") return withDoors(part);

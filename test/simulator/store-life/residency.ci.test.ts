@@ -79,3 +79,21 @@ test("older content goes only to regions that both of its residencies permit", a
   expect(await done(restore("other", content))).toMatchObject({ state: "serving" });
   expect(await done(restore("s", free))).toMatchObject({ state: "serving" });
 });
+
+test.for([
+  [{ residency: [a], outside: "refused" }, { residency: [a] }, "--outside refused"],
+  [{ edge: "none" }, {}, "--edge none"],
+] as const)("a clone keeps %j", async ([kept, weaker, remedy]) => {
+  const made = await storeStage();
+  const { client, create, done, remove, restore, run } = made;
+  const door = { root, storeId: (await create("s")).id };
+  await done(client.zones.put(root, kept));
+  await run(2_000);
+  const contents = [await snapshotAt(made, door), await done(contentOfStore(client, "s"))];
+  await remove("s", true);
+  const clone = (content: Content) => done(restore("clone", content, { create: { home: a } }));
+  await done(client.zones.put("/stores/clone", { ...inRegion, ...weaker }));
+  for (const content of contents) await expect(clone(content)).rejects.toThrow(remedy);
+  await done(client.zones.put("/stores/clone", kept));
+  expect((await clone(contents[0]!)).state).toBe("serving");
+});

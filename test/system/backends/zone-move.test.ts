@@ -1,9 +1,9 @@
-/** A zone whose root has a backend moves to another home and back. */
+/** A zone whose root has a backend moves to another home and back, and keeps its data. */
 import { expect, test } from "vitest";
 
 import { SmallRegions } from "../regions/small-regions.ts";
 import { until } from "../support/condition.ts";
-import { Scratch } from "../support/scratch.ts";
+import { claimPorts, Scratch } from "../support/scratch.ts";
 import { sdkClient } from "./key-clients.ts";
 import { etcd, RealSystem } from "./real-systems.ts";
 
@@ -36,4 +36,21 @@ test("only without the backend as authority, and that catches up afterwards", as
     const found = ["changed", "created", "deleted"].map((name) => client.read(`/app/${name}`));
     expect(await Promise.all(found)).toMatchObject([{ text: "in b" }, { text: "in b" }, undefined]);
   }
+});
+
+test("a store's data is not deleted while a standby would lose it too", async (context) => {
+  context.skip(!etcd.isThere, `needs etcd: ${etcd.remedy}`);
+  await using scratch = new Scratch("backend-store");
+  await using system = await RealSystem.start(etcd);
+  const [root, port] = ["/regions/a/s", await claimPorts("servers")];
+  const backend = ["meridian", system.address].map((address) => ({ address, root }));
+  const a = { backend, doors: { ports: `${port}-${port}` } };
+  await using platform = await SmallRegions.start(scratch, ["a"], { a });
+  const place = ["--protocol", "etcd", "--root", root, "--home", "a"];
+  expect(await platform.run("store", "create", "s", ...place)).toMatchObject({ code: 0 });
+  await sdkClient(await platform.client("a"), root).write("/app/key", "1");
+  await until("the standby has the key", 20_000, () => system.client().read("/app/key"));
+  const { stderr } = await platform.run("store", "rm", "s", "--delete-data", "--yes");
+  expect(stderr).toContain("is a standby");
+  expect(await system.client().read("/app/key")).toMatchObject({ text: "1" });
 });

@@ -92,7 +92,7 @@ export interface Layout {
 export interface Surroundings {
   /** The root of the subtree. */
   readonly path: string;
-  /** The zones that decide its residency. Empty if none of them has one. */
+  /** The zones that cover it. Empty if none has a residency, or is kept from edges. */
   readonly zones: readonly Zone[];
   /** Whether the platform had access rules. */
   readonly hasRules: boolean;

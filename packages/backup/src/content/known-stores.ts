@@ -22,6 +22,9 @@ export interface KnownStore extends StoreRecord {
   /** The zone of its root. */
   readonly zone: Zone;
   readonly residency?: readonly string[] | undefined;
+  /** See `Confinement`. */
+  readonly isClosed?: boolean | undefined;
+  readonly isKeptFromEdges?: boolean | undefined;
   readonly quotaBytes: number;
   /** The text of its platform's identity. */
   readonly platform: string;
@@ -42,7 +45,7 @@ export function storesIn(texts: readonly (string | undefined)[]): readonly Known
   const table = parsed(parseZones(zones));
   const limits = parsed(parseQuotas(quotas));
   return records.map((record) => {
-    const { cluster, zone, residency } = table.ownership(record.root);
+    const { cluster, zone, residency, isClosed, isKeptFromEdges } = table.ownership(record.root);
     const foreign = table.zones.find(
       ({ prefix }) => isWithin(prefix, record.root) && table.ownership(prefix).cluster !== cluster,
     );
@@ -53,6 +56,8 @@ export function storesIn(texts: readonly (string | undefined)[]): readonly Known
       strictReads: zone.strictReads ?? "",
       quotaBytes: limits.find(({ path }) => path === record.root)?.bytesMax ?? 0,
       residency,
+      isClosed,
+      isKeptFromEdges,
       platform,
       move: zone.moved?.id,
       foreignZone: foreign?.prefix,

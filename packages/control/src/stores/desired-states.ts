@@ -83,9 +83,11 @@ export class DesiredStates {
     const known = find(this.#context.member.tree);
     // A silent home deletes the data when it returns.
     if (deleteData && known !== undefined)
-      await askHome(this.#context, known, { action: "check" }).catch((error: unknown) => {
-        if (!isUnreachable(error)) throw error;
-      });
+      await askHome(this.#context, known, { action: "check", isDeletion: true }).catch(
+        (error: unknown) => {
+          if (!isUnreachable(error)) throw error;
+        },
+      );
     await this.#edit((tree) => {
       const old = find(tree);
       if (old === undefined || old.state === "deleting") return undefined;

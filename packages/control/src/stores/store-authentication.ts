@@ -10,6 +10,7 @@ import {
   parseJson,
   type StoreRecord,
   type Tree,
+  widens,
 } from "@meridian/tree";
 import { blocked, MeridianError } from "@meridian/wire";
 import type { PlatformContext } from "../platform/platform-context.ts";
@@ -28,12 +29,33 @@ interface PartPlace extends Pick<StoreRecord, "name" | "root"> {
 }
 
 /**
+ * Refuses the part of a restore that would undo a withdrawal of access: in an ACL, or in etcd's
+ * authentication. "end" stands for the end of the content.
+ * @throws {MeridianError}
+ */
+export function refuseWiderAccess(
+  tree: Tree,
+  place: PartPlace,
+  nodes: ContentPart["nodes"] | "end",
+): void {
+  refuseWeakerAuthentication(tree, place, nodes);
+  if (nodes === "end") return;
+  const opened = nodes.find(({ path, acl }) => widens(tree.accessOf(path), acl));
+  if (opened === undefined) return;
+  const { name, root } = place;
+  throw blocked(
+    `the ACL of ${opened.path.slice(root.length) || "/"} permits more in the source than in ` +
+      `store ${name} now: to take the source's ACLs, ${acceptOpen(name)}`,
+  );
+}
+
+/**
  * Refuses the part of a restore which shows that the store would lose etcd's authentication, or
  * admit a login that it refuses now. Nodes arrive in tree order, so that is the part that has the
  * accounts, or passes their place.
  * @throws {MeridianError}
  */
-export function refuseWeakerAuthentication(
+function refuseWeakerAuthentication(
   tree: Tree,
   { name, root, lastPath }: PartPlace,
   nodes: ContentPart["nodes"] | "end",

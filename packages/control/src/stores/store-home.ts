@@ -1,4 +1,11 @@
-import { depths, type Pipeline, type Settlement, sleep, type Writes } from "@meridian/serving";
+import {
+  type AttachedBackend,
+  depths,
+  type Pipeline,
+  type Settlement,
+  sleep,
+  type Writes,
+} from "@meridian/serving";
 import {
   compactionRecords,
   type ContentPart,
@@ -27,7 +34,7 @@ import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { hasDataAlready } from "./store-edits.ts";
 import { contentIn } from "./store-parts.ts";
-import { refuseWeakerAuthentication } from "./store-authentication.ts";
+import { refuseWiderAccess } from "./store-authentication.ts";
 
 /** How long a step waits for the table that it was sent under. */
 const tableMs = 4_000;
@@ -56,6 +63,7 @@ export class StoreHome {
   async take(step: IStoreStep): Promise<Encodable<IStoreWorkResponse>> {
     const { root, action, id, part } = step;
     const record = await this.#recordFor(step);
+    if (step.isDeletion || record.state === "deleting") this.#refuseStandby(record);
     if (action === "prepare") return { isEmpty: await this.#prepare(record) };
     if (action === "fill" && part !== undefined) await this.#fill(record, step, part);
     if (action === "check" && id !== "" && !step.acceptOpen) this.#refuseOpening(record, "end");
@@ -92,7 +100,7 @@ export class StoreHome {
     this.#refuseGrowth(filled);
     const fault = faultOfOrder(root, lastPath, content.nodes);
     if (fault !== undefined) throw refused(fault);
-    if (!acceptOpen) refuseWeakerAuthentication(tree, { name, root, lastPath }, content.nodes);
+    if (!acceptOpen) refuseWiderAccess(tree, { name, root, lastPath }, content.nodes);
     return { ...progress, ...filled, lastPath: content.nodes.at(-1)?.path ?? lastPath };
   }
 
@@ -116,11 +124,15 @@ export class StoreHome {
 
   #refuseObstacles({ name, root }: Pick<StoreRecord, "name" | "root">): void {
     const { member } = this.#context;
-    const backend = member.backendIn?.(root);
+    const primary = this.#primaryAt(root);
     const mark = `${root}/${switchMark}`;
-    const { cluster } = member.place;
-    const remedy = shell`run \`meridian backends switch meridian --region ${cluster}\` first`;
-    if (backend !== undefined) throw blocked(`${backend} has the data of store ${name}: ${remedy}`);
+    if (primary !== undefined) {
+      const { cluster } = member.place;
+      const remedy =
+        "run " +
+        shell`\`meridian backends switch meridian --region ${cluster} --root ${primary.root}\``;
+      throw blocked(`${primary.name} has the data of store ${name}: ${remedy} first`);
+    }
     if (member.tree.stat(mark)?.czxid)
       throw blocked(`the servers need the name ${mark}: delete that znode first`);
   }
@@ -135,7 +147,19 @@ export class StoreHome {
 
   #isUnused(store: Pick<StoreRecord, "root" | "creation">): boolean {
     const { member } = this.#context;
-    return isEmpty(member.tree, store) && member.backendIn?.(store.root) === undefined;
+    return isEmpty(member.tree, store) && this.#primaryAt(store.root) === undefined;
+  }
+
+  #primaryAt(root: string): AttachedBackend | undefined {
+    return this.#context.member.backendsIn?.(root).find(({ isPrimary }) => isPrimary);
+  }
+
+  /** A standby would lose its data with the store, and then be attached to an open root. */
+  #refuseStandby({ name, root }: StoreRecord): void {
+    const backend = this.#context.member.backendsIn?.(root).find((it) => isWithin(it.root, root));
+    if (backend === undefined) return;
+    const remedy = "take it out of the nodes' `backend` first";
+    throw blocked(`${backend.name} is a standby of store ${name}, and would be emptied: ${remedy}`);
   }
 
   async #fill(
@@ -157,7 +181,7 @@ export class StoreHome {
   #refuseOpening({ name, root }: StoreRecord, nodes: ContentPart["nodes"] | "end"): void {
     const { tree } = this.#context.member;
     const { phase = "filling", lastPath = "" } = tree.stores.incoming.get(root)?.progress ?? {};
-    if (phase === "filling") refuseWeakerAuthentication(tree, { name, root, lastPath }, nodes);
+    if (phase === "filling") refuseWiderAccess(tree, { name, root, lastPath }, nodes);
   }
 
   #refuseGrowth(filled: Filled): void {

@@ -77,10 +77,11 @@ export function refuseUnknownSource(
 ): void {
   const others = table.filter((it) => it.name !== name);
   const hasPrivate = others.some((it) => isPrivate(it) || it.privateUntilMs !== undefined);
-  if (!hasPrivate && !zones.isRestricted) return;
+  const isConfined = zones.isRestricted || zones.zones.some(({ edge }) => edge === "none");
+  if (!hasPrivate && !isConfined) return;
   throw blocked(
-    "the restore does not say where its content comes from, which may be private or have a " +
-      "residency: upgrade the `meridian` command, or set `source` in the request",
+    "the restore does not say where its content comes from, which may be private or " +
+      "restricted: upgrade the `meridian` command, or set `source` in the request",
   );
 }
 

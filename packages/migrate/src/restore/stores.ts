@@ -165,7 +165,7 @@ export class StoreRestores {
 
 /**
  * The zone gets its policy before the commit, so that no interruption leaves a store without it. A
- * policy that is refused does not keep the data from coming back.
+ * refused policy does not keep the data from coming back, except for `edge: none`.
  */
 async function createSaved(
   meridian: Meridian,
@@ -176,9 +176,11 @@ async function createSaved(
   const create = { ...saved, home: await homeToName(meridian, saved) };
   let refusal: MeridianError | undefined;
   const prepare = async (): Promise<void> => {
+    if (saved.zone.edge === "none") await meridian.zones.put(saved.root, { edge: "none" });
     refusal = await restoreStoreZone(meridian, saved);
   };
-  await send(saved.name, content, { create, prepare });
+  const source = content.source && { ...content.source, isKeptFromEdges: false };
+  await send(saved.name, { ...content, source }, { create, prepare });
   if (refusal !== undefined) throw refusal;
 }
 

@@ -9,7 +9,7 @@ import {
   zonesPath,
 } from "@meridian/tree";
 
-import { entriesOf } from "@meridian/zones";
+import { entriesOf, lostConfinement } from "@meridian/zones";
 import { inReadableLayouts } from "./layouts.ts";
 import { acceptedZones } from "./refused-entries.ts";
 import { restoreTable, type Unrestored } from "./table.ts";
@@ -139,11 +139,13 @@ function withhold(all: Map<string, Refused>, path: string, then: Ownership, reas
   });
 }
 
-/** The remedy for a node that could reach regions from which it was kept. */
-function widening({ residency }: Ownership, now: Ownership): string | undefined {
-  if (residency === undefined || now.residency?.every((it) => residency.includes(it)))
-    return undefined;
-  return `set the zone's residency to ${residency.join(",")}, then restore again`;
+/** The remedy for a node that could reach places from which it was kept. */
+function widening(then: Ownership, now: Ownership): string | undefined {
+  const { residency } = then;
+  if (residency !== undefined && !now.residency?.every((it) => residency.includes(it)))
+    return `set the zone's residency to ${residency.join(",")}, then restore again`;
+  const flags = lostConfinement(then, now);
+  return flags && `give the zone ${flags}, then restore again`;
 }
 
 /** Explains why a node cannot be written under its current zone, with the remedy. */

@@ -24,7 +24,7 @@ export function whenCounted(
  * cluster, and the age of the data.
  */
 export function readZoneDigest(
-  member: Pick<ServingNode, "tree" | "place" | "ageMs" | "backendIn">,
+  member: Pick<ServingNode, "tree" | "place" | "ageMs" | "backendsIn">,
   path: string,
 ): Encodable<IResponse> {
   const { tree, place } = member;
@@ -50,7 +50,7 @@ export function readZoneDigest(
       sessions: tree.sessionCount,
       arrivingNodes: tree.copies.all.get(owner)?.nodes ?? lack?.nodes,
       zonesVersion: tree.zones().version,
-      backend: member.backendIn?.(path),
+      backend: member.backendsIn?.(path).find((it) => it.isPrimary)?.name,
       isTorn: (lack ?? tree.copies.tornAt(path, false)) !== undefined,
       tornBy: tornBy(tree),
       hasClosedRoot: (tree.stores.guard?.closedRoots.length ?? 0) > 0,

@@ -67,6 +67,18 @@ export function restricts(list: AccessList | undefined): boolean {
   return Object.values(permission).some((wanted) => !permits(list, wanted, []));
 }
 
+/** Whether `next` grants an identity a permission that `present` denies it. */
+export function widens(present: AccessList | undefined, next: AccessList | undefined): boolean {
+  if (present === undefined) return false;
+  if (next === undefined) return restricts(present);
+  return next.some(({ permissions, scheme, id }) => {
+    const same = present.filter((it) => {
+      return it.scheme === "world" || (it.scheme === scheme && it.id === id);
+    });
+    return (permissions & ~same.reduce((all, it) => all | it.permissions, 0)) !== 0;
+  });
+}
+
 /** Whether two lists have the same entries in the same order. */
 export function isSameAccess(a: AccessList | undefined, b: AccessList | undefined): boolean {
   if (a === b) return true;

@@ -11,7 +11,8 @@ export function unmetDoorNeed(
   }
   if (ownTls || !node.lacksTls || (allow.length === 0 && !noClientCerts)) return undefined;
   const demand = noClientCerts ? "has TLS without client" : "allows only some";
-  return `the store ${demand} certificates, but this node has no \`tls\``;
+  const choice = allow.length > 0 ? "; --allow-all admits every client" : "";
+  return `the store ${demand} certificates, but this node has no \`tls\`${choice}`;
 }
 
 /** A node of the platform. `hasDoor` is undefined if that is not known. */

@@ -1,4 +1,10 @@
-import { prefixesBelow, quote, unmatchedPath, type ZoneTable } from "@meridian/zones";
+import {
+  type Confinement,
+  prefixesBelow,
+  quote,
+  unmatchedPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import { type IdentityScope, unmatchedIdentity } from "../access/names.ts";
 import { type Admission, isPrivate } from "../access/tenants.ts";
 import type { StoreRecord } from "./store-record.ts";
@@ -11,7 +17,8 @@ export interface AdmissionChoice extends Admission {
 }
 
 /** The store that some content comes from, as `StoreSource` of the admin API describes it. */
-export interface ContentSource extends Pick<StoreRecord, "id" | "name" | "root">, Admission {
+export interface ContentSource
+  extends Pick<StoreRecord, "id" | "name" | "root">, Admission, Confinement {
   readonly atMs?: number | undefined;
   /** The regions that could hold its data. If absent or empty, all could. */
   readonly residency?: Residency;
@@ -26,22 +33,36 @@ export const sourceMark = "meridianSource";
 export function sourceOf(store: ContentSource, atMs?: number): ContentSource {
   const { id, name, root, allow, ownTls, noClientCerts, residency } = store;
   const moment = atMs && Math.floor(atMs);
-  return { id, name, root, allow, ownTls, noClientCerts, residency, atMs: moment };
+  const { isClosed, isKeptFromEdges } = store;
+  const restrictions = { residency, isClosed, isKeptFromEdges };
+  return { id, name, root, allow, ownTls, noClientCerts, ...restrictions, atMs: moment };
 }
 
+/** What keeps data from some regions, callers or edges. */
+type Restrictions = Pick<ContentSource, "residency"> & Confinement;
+
 /**
- * The regions that may hold all data at and below a root, or undefined if all may. `saved` is the
- * residency that the data had earlier. It prevails if the two have no region in common.
+ * The strictest restrictions of the data at and below a root, and of `saved`, which that data had
+ * earlier. The saved residency prevails if the two have no region in common.
  */
-export function strictestResidency(zones: ZoneTable, root: string, saved?: Residency): Residency {
+export function strictestRestrictions(
+  zones: ZoneTable,
+  root: string,
+  saved: Restrictions = {},
+): Restrictions {
   const prefixes = zones.zones.map(({ prefix }) => prefix);
-  let strictest = saved?.length === 0 ? undefined : saved;
-  for (const path of [root, ...prefixesBelow(root, prefixes)]) {
-    const { residency } = zones.ownership(path);
+  const present = [root, ...prefixesBelow(root, prefixes)].map((path) => zones.ownership(path));
+  let strictest = saved.residency?.length === 0 ? undefined : saved.residency;
+  for (const { residency } of present) {
     const common = residency?.filter((it) => strictest?.includes(it) ?? true) ?? [];
     if (common.length > 0) strictest = common;
   }
-  return strictest;
+  const all = [saved, ...present];
+  return {
+    residency: strictest,
+    isClosed: all.some((it) => it.isClosed),
+    isKeptFromEdges: all.some((it) => it.isKeptFromEdges),
+  };
 }
 
 /** Whether the settings of a new store say who may connect. With TLS, they must. */

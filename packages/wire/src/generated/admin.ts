@@ -7506,7 +7506,7 @@ export interface IRestoreStoreRequest {
   readonly storeId: string;
   /**
    * Lets a store with other clients take private content, and lets content end etcd's
-   * authentication or add to its accounts. Set it in every step.
+   * authentication, add to its accounts, or widen an ACL. Set it in every step.
    */
   readonly acceptOpen: boolean;
 }
@@ -7642,7 +7642,7 @@ export interface IRestoreBegin {
   /**
    * The store that the content comes from; empty for another system. Private content is refused by
    * a store that admits other clients, and restricted content by a root with a wider residency.
-   * Required if another store is or was private, or a zone has a residency.
+   * Required if another store is or was private, or a zone is kept from regions or edges.
    */
   readonly source: IStoreSource | undefined;
 }
@@ -7735,6 +7735,10 @@ export interface IStoreSource {
    * content counts as private.
    */
   readonly hasAuthentication: boolean;
+  /** Whether its residency refused callers in other regions. */
+  readonly isClosed: boolean;
+  /** Whether edges stored none of its data. */
+  readonly isKeptFromEdges: boolean;
 }
 /** Codec of StoreSource. */
 export const StoreSource: Codec<IStoreSource> = codec(
@@ -7773,6 +7777,12 @@ export function writeStoreSource(m: Encodable<IStoreSource>, w: Writer): void {
   if (m.hasAuthentication !== undefined && m.hasAuthentication !== false) {
     w.bool(72, m.hasAuthentication);
   }
+  if (m.isClosed !== undefined && m.isClosed !== false) {
+    w.bool(80, m.isClosed);
+  }
+  if (m.isKeptFromEdges !== undefined && m.isKeptFromEdges !== false) {
+    w.bool(88, m.isKeptFromEdges);
+  }
 }
 
 export function readStoreSource(r: Reader): IStoreSource {
@@ -7785,6 +7795,8 @@ export function readStoreSource(r: Reader): IStoreSource {
   let atMsValue = 0;
   const residencyValue: string[] = [];
   let hasAuthenticationValue = false;
+  let isClosedValue = false;
+  let isKeptFromEdgesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7815,6 +7827,12 @@ export function readStoreSource(r: Reader): IStoreSource {
       case 72:
         hasAuthenticationValue = r.uint32() !== 0;
         break;
+      case 80:
+        isClosedValue = r.uint32() !== 0;
+        break;
+      case 88:
+        isKeptFromEdgesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7829,6 +7847,8 @@ export function readStoreSource(r: Reader): IStoreSource {
     atMs: atMsValue,
     residency: residencyValue,
     hasAuthentication: hasAuthenticationValue,
+    isClosed: isClosedValue,
+    isKeptFromEdges: isKeptFromEdgesValue,
   };
 }
 
@@ -8482,8 +8502,10 @@ export interface IStoreStep {
   readonly tableVersion: number;
   /** The content of a fill. */
   readonly part: IStorePart | undefined;
-  /** Whether the content may end etcd's authentication, or add to its accounts. */
+  /** Whether the content may end etcd's authentication, add to its accounts, or widen an ACL. */
   readonly acceptOpen: boolean;
+  /** Whether a check precedes the deletion of the store's data. */
+  readonly isDeletion: boolean;
 }
 /** Codec of StoreStep. */
 export const StoreStep: Codec<IStoreStep> = codec("StoreStep", writeStoreStep, readStoreStep);
@@ -8509,6 +8531,9 @@ export function writeStoreStep(m: Encodable<IStoreStep>, w: Writer): void {
   if (m.acceptOpen !== undefined && m.acceptOpen !== false) {
     w.bool(48, m.acceptOpen);
   }
+  if (m.isDeletion !== undefined && m.isDeletion !== false) {
+    w.bool(56, m.isDeletion);
+  }
 }
 
 export function readStoreStep(r: Reader): IStoreStep {
@@ -8518,6 +8543,7 @@ export function readStoreStep(r: Reader): IStoreStep {
   let tableVersionValue = 0;
   let partValue: IStorePart | undefined;
   let acceptOpenValue = false;
+  let isDeletionValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -8539,6 +8565,9 @@ export function readStoreStep(r: Reader): IStoreStep {
       case 48:
         acceptOpenValue = r.uint32() !== 0;
         break;
+      case 56:
+        isDeletionValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -8550,6 +8579,7 @@ export function readStoreStep(r: Reader): IStoreStep {
     tableVersion: tableVersionValue,
     part: partValue,
     acceptOpen: acceptOpenValue,
+    isDeletion: isDeletionValue,
   };
 }
 

@@ -1014,6 +1014,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 atMs: { type: "uint64", id: 7, protoName: "at_ms" },
                 residency: { rule: "repeated", type: "string", id: 8 },
                 hasAuthentication: { type: "bool", id: 9, protoName: "has_authentication" },
+                isClosed: { type: "bool", id: 10, protoName: "is_closed" },
+                isKeptFromEdges: { type: "bool", id: 11, protoName: "is_kept_from_edges" },
               },
             },
             RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },
@@ -1097,6 +1099,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 tableVersion: { type: "uint32", id: 4, protoName: "table_version" },
                 part: { type: "StorePart", id: 5 },
                 acceptOpen: { type: "bool", id: 6, protoName: "accept_open" },
+                isDeletion: { type: "bool", id: 7, protoName: "is_deletion" },
               },
             },
             StoreWorkResponse: {

@@ -66,6 +66,21 @@ test.each(["/z/patients", "/z/patients/1"])("a backup of %s keeps its residency"
   expect(await restore(from)).toMatchObject({ created: 1, refused: [] });
 });
 
+test.each([
+  [{ residency: [a], outside: "refused" }, { outside: "routed" }, "--outside refused"],
+  [{ edge: "none" }, { edge: "mirror" }, "--edge none"],
+] as const)("the backup of a subtree keeps %j", async (kept, weaker, remedy) => {
+  const { client, done, backUp } = await platform();
+  const path = "/z/patients";
+  await done(client.zones.put(path, { consistency: "regional", home: a, ...kept }));
+  await done(client.create(`${path}/1`, "ann"));
+  const restore = await backUp(path);
+  await done(client.delete(`${path}/1`));
+  await done(client.zones.put(path, weaker));
+  const refused = [{ reason: expect.stringContaining(remedy) }];
+  expect(await restore(path)).toMatchObject({ created: 0, refused });
+});
+
 test("a continuous backup of a subtree learns of a later residency", async () => {
   const { client, done, run, begin, exists } = await platform();
   await done(client.create("/z/patients"));

@@ -11,7 +11,7 @@ export function addStoreRestore(store: Command): void {
     "store restore legacy --from-snapshot etcd.db",
   ]);
   withSources(restore)
-    .option("--accept-open", "let the content reach clients or etcd users that are refused now")
+    .option("--accept-open", "let the content reach clients or users that are refused now")
     .option("--yes", "do not ask; required without a terminal")
     .action(async (name: string, options: RestoreOptions) => {
       process.exitCode = await (

@@ -3,7 +3,7 @@ import {
   type ContentSource,
   isWithin,
   sourceOf,
-  strictestResidency,
+  strictestRestrictions,
   type StoredValue,
   type Value,
 } from "@meridian/tree";
@@ -108,7 +108,7 @@ export class Snapshots {
     const { tree, root } = this.#store;
     // A configured door has no record, and its root is the id of no store.
     const record = tree.stores.at(root) ?? { id: root, name: "", root };
-    return sourceOf({ ...record, residency: strictestResidency(tree.holding.zones, root) });
+    return sourceOf({ ...record, ...strictestRestrictions(tree.holding.zones, root) });
   }
 
   /** The store's leases. A session of another kind that owns keys becomes a lease too. */
