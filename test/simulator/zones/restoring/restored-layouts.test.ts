@@ -63,7 +63,7 @@ test("a counter comes back into another kind of zone with the same layout", asyn
   expect(await done(client.counter("/z/c").get())).toBe(5);
 });
 
-test("a counter to which another region has added since is refused, not left at a sum", async () => {
+test("a counter to which another region has added since is refused", async () => {
   const { client, stage, done, run, restore } = await changedSinceBackup(lww, lww, async (it) => {
     await it.counter("/z/c").add(5);
   });
