@@ -79,6 +79,7 @@ export async function followSource(
   const outage = new Outage(move.answerMsMax);
   const reportStrays = strayReporter(listener);
   const guardSecrets = secretsGuard(meridian, move);
+  const open = mirrorOpener(meridian, move, listener);
   let hasBegun = false;
   while (!signal.aborted) {
     let mirror: Mirror | undefined;
@@ -92,7 +93,7 @@ export async function followSource(
         }
         hasBegun = true;
         await guardSecrets(nodesOf(event));
-        mirror ??= await openMirror(meridian, move, nodesOf(event), listener);
+        mirror ??= await open(nodesOf(event));
         const written = await withTarget(mirror, mirror.apply(event));
         if (event.kind === "whole" || Date.now() - touchedMs > touchMs) {
           touchedMs = Date.now();
@@ -269,18 +270,27 @@ function conflict(message: string): MigrationError {
   return new MigrationError("CONFLICT", message);
 }
 
-async function openMirror(
+/**
+ * Returns a function that opens the target for each sync. A later one is refused if the record has
+ * gone, since what protected the target may have gone with it.
+ */
+function mirrorOpener(
   meridian: Meridian,
   move: Move,
-  nodes: readonly SourceNode[],
   { onKept }: MoveListener,
-): Promise<Mirror> {
+): (nodes: readonly SourceNode[]) => Promise<Mirror> {
   const { source, to, overwrite, answerMsMax } = move;
-  const stored = await beginMove(meridian, move, nodes);
   const start = startOf(source, to);
   const kind = source.kind === "zookeeper" ? source.kind : "etcd";
   const options = { to, kind, start, overwrite, nowMs: () => Date.now(), onKept } as const;
-  return await Mirror.open(meridian, stored, { ...options, answerMsMax });
+  let hadRecord = false;
+  return async (nodes) => {
+    if (hadRecord && (await readRecord(meridian, to)) === undefined)
+      throw conflict(`the migration's record in ${to} has been deleted: start it again`);
+    const stored = await beginMove(meridian, move, nodes);
+    hadRecord = true;
+    return await Mirror.open(meridian, stored, { ...options, answerMsMax });
+  };
 }
 
 /**

@@ -1,4 +1,6 @@
 /** What an import or a migration keeps, and what it refuses unless a flag accepts it. */
+import { setTimeout } from "node:timers/promises";
+
 import { type Meridian, MeridianError } from "@meridian/client";
 import type { Snapshot, SourceEvent, SourceNode } from "@meridian/connectors";
 import { parseSource } from "@meridian/connectors/address";
@@ -156,6 +158,35 @@ test("an import keeps the versions, also when it is repeated", async () => {
     const now = await settled(meridian.get(`${to}/a`));
     expect(now).toMatchObject({ text: `${version}`, stat: { version } });
   }
+});
+
+test("a migration ends once its target is deleted, and copies nothing again", async () => {
+  const { meridian, settled } = await region();
+  let isCurrent = false;
+  const onApplied = async ({ kind }: SourceEvent): Promise<boolean> => {
+    if (kind === "whole" && isCurrent) return true;
+    if (kind === "current" && !isCurrent) await meridian.delete(to, { recursive: true });
+    isCurrent ||= kind === "current";
+    return false;
+  };
+  const events = async function* (): AsyncGenerator<SourceEvent> {
+    yield whole(plain);
+    yield await Promise.resolve({ kind: "current" } as const);
+    yield { kind: "changes", nodes: [nodeAt("/a", "2")], gone: [] };
+    throw new MeridianError("DEADLINE", "the source is silent");
+  };
+  const following = followSource(
+    meridian,
+    moveOf([], { events }),
+    { ...reports, onApplied },
+    signal,
+  );
+  // The pause before a resync takes real time.
+  const outcomes: unknown[] = [];
+  void following.then(String, String).then((it) => outcomes.push(it));
+  while (outcomes.length === 0) await settled(meridian.exists(to)).then(() => setTimeout(5));
+  expect(outcomes).toEqual([expect.stringContaining("has been deleted")]);
+  expect((await settled(meridian.exists(`${to}/a`))).exists).toBe(false);
 });
 
 test("a migration creates its target with the source's data and version", async () => {
