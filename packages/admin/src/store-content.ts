@@ -32,6 +32,8 @@ export interface StoreContent {
   readonly leases: readonly IStoreLease[];
   /** The store that it comes from. The servers keep it as private and restricted as that. */
   readonly source?: ContentSource | undefined;
+  /** Whether it comes from a store that it does not name. Only a choice lets that pass. */
+  readonly hidesSource?: boolean | undefined;
 }
 
 /** The target and the dependencies of `sendContent` and `checkContent`. */
@@ -115,11 +117,15 @@ export async function checkContent(content: StoreContent, options: SendingOption
   }
 }
 
-function beginOf(content: StoreContent, { create }: SendingOptions): Encodable<IRestoreBegin> {
+function beginOf(
+  content: StoreContent,
+  { create, acceptOpen }: SendingOptions,
+): Encodable<IRestoreBegin> {
   const { protocol, revision, sequenceGaps, nodes } = content;
   const accounts = nodes.find(({ path }) => path === `/${accountsName}`)?.data;
   const hasAuthentication = accounts !== undefined && authenticationIn(accounts) !== "off";
-  const source = { ...content.source, hasAuthentication };
+  const isUnknown = content.hidesSource === true && create === undefined && acceptOpen !== true;
+  const source = isUnknown ? undefined : { ...content.source, hasAuthentication };
   return { protocol, revision, sequenceGaps, source, create };
 }
 

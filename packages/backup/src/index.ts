@@ -28,7 +28,7 @@ export { type KnownStore, presentStores, presentTable } from "./content/known-st
 export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { completed } from "./earlier/completion.ts";
-export { contentOfSnapshot } from "./etcd/snapshot-content.ts";
+export { contentOfSnapshot, withoutLockout } from "./etcd/snapshot-content.ts";
 export { exactOf, nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, subtreeOf, uncovered } from "./lacks.ts";
 export {

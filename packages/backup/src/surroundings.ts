@@ -54,7 +54,7 @@ export function surrounds(znode: string, path: string): boolean {
  * the subtree, or that surround it.
  */
 export function savedSurroundings(
-  { surroundings = [] }: Pick<Manifest, "surroundings">,
+  { path: saved, surroundings = [] }: Pick<Manifest, "path" | "surroundings">,
   path: string,
   { nodes, atMs }: { readonly nodes: ReadonlyMap<string, NodeRecord>; readonly atMs: number },
 ): readonly Surroundings[] {
@@ -65,10 +65,8 @@ export function savedSurroundings(
   }
   const ancestors = ancestorsOf(path).flatMap((it) => guardedAmong(nodes.get(it)));
   const outer = surroundings.filter(({ untilMs = Infinity }) => untilMs > atMs);
-  return [
-    { path, zones: [], hasRules: nodes.has(accessPath), authentication, ancestors },
-    ...outer,
-  ];
+  const own = { path, zones: [], hasRules: nodes.has(accessPath), authentication, ancestors };
+  return [{ ...own, isUnknown: saved !== "/" && surroundings.length === 0 }, ...outer];
 }
 
 async function zonesAround(meridian: Meridian, path: string): Promise<readonly Zone[]> {

@@ -41,6 +41,7 @@ export {
 export {
   type ContentSource,
   hasChosenClients,
+  passwordsMark,
   sourceMark,
   sourceOf,
   strictestRestrictions,

@@ -1,8 +1,11 @@
 /** The servers decide who may use a new store, and keep content as closed as it was. */
 import type { StoreContent } from "@meridian/admin";
+import { savedSurroundings, withoutLockout } from "@meridian/backup";
+import { refuseOpening } from "@meridian/migrate/restore";
 import { sourceOf } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { a, b } from "../zones/staged.ts";
+import { snapshotAt } from "./door-snapshot.ts";
 import { storeStage, withDoors } from "./store-stage.ts";
 
 const withTls = () => storeStage((part) => withDoors(part, true));
@@ -193,4 +196,49 @@ test("beside protected data, a restore must say where its content comes from", a
   await create("pay", { allow: ["web"] });
   await expect(begin()).rejects.toThrow(unknown);
   await begin({ source: {} });
+});
+
+test("an old snapshot of a door names no store, so it may be a private one's", async () => {
+  const made = await withTls();
+  const { create, done, restore } = made;
+  const { id: storeId, root } = await create("pay", { allow: ["web"] });
+  await create("open", { allowAll: true });
+  const old = await snapshotAt(made, { root, storeId }, { isOld: true });
+  await expect(done(restore("open", old))).rejects.toThrow("--accept-open");
+  await done(restore("open", old, { acceptOpen: true }));
+  await done(restore("clone", old, { create: { home: a, allow: ["web"] } }));
+});
+
+test("a door's snapshot keeps its passwords, and an old one would lock root out", async () => {
+  const made = await storeStage();
+  const calls = [
+    ["Auth/UserAdd", { name: "root", password: "secret" }],
+    ["Auth/UserGrantRole", { user: "root", role: "root" }],
+    ["Auth/AuthEnable", {}],
+  ] as const;
+  const saved = async (name: string, isOld: boolean) => {
+    const { id: storeId, root } = await made.create(name);
+    return await snapshotAt(made, { root, storeId }, { calls, isOld });
+  };
+  const content = await saved("s", false);
+  expect(withoutLockout(content)).toBeUndefined();
+  await made.done(made.restore("s", content));
+  const opened = withoutLockout(await saved("old", true));
+  const data = opened?.nodes.find(({ path }) => path === accounts.path)?.data ?? [];
+  expect(JSON.parse(Buffer.from(data).toString())).toMatchObject({ enabled: false });
+});
+
+test("the old backup of a subtree cannot tell whether its store had authentication", async () => {
+  const { client, create, done, remove } = await storeStage();
+  await create("s");
+  const path = "/stores/s/key";
+  const restoreOld = () => {
+    const surroundings = savedSurroundings({ path }, path, { nodes: new Map(), atMs: 0 });
+    const nodes = [{ path, data: "" }];
+    const part = { path, nodes, surroundings, atMs: 1, stores: [], writesBelow: () => true };
+    return done(refuseOpening(client, [part]));
+  };
+  await restoreOld();
+  await remove("s", true);
+  await expect(restoreOld()).rejects.toThrow(/store s, which is gone.*--accept-open/);
 });

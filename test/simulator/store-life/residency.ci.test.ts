@@ -1,36 +1,12 @@
 /** The servers keep a store's content within the stricter of its residency then and now. */
-import { mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { type Content, contentOfSnapshot, contentOfStore } from "@meridian/backup";
-import { EtcdService, nodeOf } from "@meridian/doors/simulation";
+import { type Content, contentOfStore } from "@meridian/backup";
 import { expect, test } from "vitest";
-import { EtcdClient } from "../doors/etcd-client.ts";
 import { a, b, c } from "../zones/staged.ts";
+import { snapshotAt } from "./door-snapshot.ts";
 import { storeStage } from "./store-stage.ts";
 
 const root = "/stores/s";
 const inRegion = { consistency: "regional", home: a } as const;
-
-/** Saves a snapshot at a door, and reads it as `--from-snapshot` does. */
-async function snapshotAt(
-  { stage, done }: Awaited<ReturnType<typeof storeStage>>,
-  door: { readonly root: string; readonly storeId?: string },
-): Promise<Content> {
-  const member = stage.group(a).leader!;
-  const node = { ...nodeOf(member), clock: member.clock, random: stage.scene.random };
-  const parts = { ...node, ...door, progressMs: 600_000 };
-  const client = new EtcdClient(new EtcdService(parts, parts).handlers, false);
-  await done(client.call("KV/Put", { key: Buffer.from("/key"), value: Buffer.from("patient") }));
-  const blobs: Buffer[] = [];
-  const take = (answer: object) => void blobs.push(Buffer.from((answer as { blob: Buffer }).blob));
-  const ended = Promise.withResolvers<Error | undefined>();
-  client.stream("Maintenance/Snapshot", take, ended.resolve)({});
-  expect(await done(ended.promise)).toBeUndefined();
-  using folder = mkdtempDisposableSync(join(tmpdir(), "meridian-snapshot-"));
-  writeFileSync(join(folder.path, "saved.db"), Buffer.concat(blobs));
-  return await contentOfSnapshot(join(folder.path, "saved.db"));
-}
 
 test("a snapshot that is saved at a door keeps its residency, then and now", async () => {
   const made = await storeStage();

@@ -102,6 +102,8 @@ export interface Surroundings {
   readonly authentication: Readonly<Record<string, Authentication>>;
   /** Its ancestors that have an ACL, or may have one. */
   readonly ancestors: readonly Ancestor[];
+  /** Set by a reader if the backup has not recorded what was above its subtree. */
+  readonly isUnknown?: boolean;
   /** When a continuous backup found them changed. Absent if it has not. */
   readonly untilMs?: number;
 }

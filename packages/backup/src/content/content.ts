@@ -20,6 +20,8 @@ export interface Content {
   readonly leases: readonly IStoreLease[];
   /** The store that it comes from, if that is known. */
   readonly source?: ContentSource | undefined;
+  /** Whether it comes from a store that it does not name. */
+  readonly hidesSource?: boolean | undefined;
   /** Number of ephemeral znodes, or keys of unknown leases, that are left out. */
   readonly skipped: number;
   /** Sentences for the operator on how the content may differ from its source. */

@@ -53,6 +53,11 @@ export class BoltReader {
     this.#buckets = new Map(Array.from(buckets, ([name, header]) => [name.toString(), header]));
   }
 
+  /** Whether the file has a bucket of this name without entries. */
+  isEmpty(name: string): boolean {
+    return this.#buckets.has(name) && this.bucket(name).next().done === true;
+  }
+
   /** The entries of a bucket, by key. */
   *bucket(name: string): Generator<Entry> {
     const header = this.#buckets.get(name);

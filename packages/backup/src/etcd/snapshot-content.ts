@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { counted, InputError, OperatorError } from "@meridian/input";
-import { type ContentSource, parentOf, pathOf, sourceMark } from "@meridian/tree";
+import { type ContentSource, parentOf, passwordsMark, pathOf, sourceMark } from "@meridian/tree";
 import { CreateMode, type IStoreLease } from "@meridian/wire";
 import {
   accountsPath,
@@ -71,15 +71,31 @@ function contentIn(file: BoltReader): Content {
     nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
   addParents(nodes);
   const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
-  const source = sourceIn(file);
-  return { protocol: "etcd", nodes: [...nodes.values()], leases, source, warnings, ...numbers };
+  const source = markIn(file, sourceMark) as ContentSource | undefined;
+  // A file without members was saved at a door, which may not have named its store.
+  const hidesSource = source === undefined && file.isEmpty("members");
+  const origin = { source, hidesSource };
+  return { protocol: "etcd", nodes: [...nodes.values()], leases, ...origin, warnings, ...numbers };
 }
 
-/** The store that the file was saved from, unless etcd has written it. */
-function sourceIn(file: BoltReader): ContentSource | undefined {
+/** A record that a door adds to its snapshots. */
+function markIn(file: BoltReader, mark: string): unknown {
   for (const [name, value] of file.bucket("meta"))
-    if (name.toString() === sourceMark) return JSON.parse(value.toString()) as ContentSource;
+    if (name.toString() === mark) return JSON.parse(value.toString());
   return undefined;
+}
+
+/**
+ * The content with its authentication off, if that is on and root has lost its password. Without a
+ * certificate, no client could then log in, or set a password. Otherwise undefined.
+ */
+export function withoutLockout(content: Content): Content | undefined {
+  const node = content.nodes.find(({ path }) => path === accountsPath);
+  if (node === undefined) return undefined;
+  const accounts = JSON.parse(Buffer.from(node.data).toString()) as ReturnType<typeof accountsIn>;
+  if (!accounts.enabled || accounts.users["root"]?.password !== lostHash) return undefined;
+  const data = Buffer.from(JSON.stringify({ ...accounts, enabled: false }));
+  return { ...content, nodes: content.nodes.map((it) => (it === node ? { ...node, data } : it)) };
 }
 
 /** The last version of each key by its node's path, and the file's revision. */
@@ -128,19 +144,24 @@ function leasesIn(file: BoltReader): readonly IStoreLease[] {
 function accountsIn(file: BoltReader) {
   const userIn = decoderOf("User");
   const roleIn = decoderOf("Role");
-  const tableOf = <T>(bucket: string, convert: (bytes: Buffer) => T): Record<string, T> =>
+  const tableOf = <T>(
+    bucket: string,
+    convert: (bytes: Buffer, name: string) => T,
+  ): Record<string, T> =>
     Object.fromEntries(
-      Array.from(file.bucket(bucket), ([name, it]) => [String(name), convert(it)]),
+      Array.from(file.bucket(bucket), ([name, it]) => [String(name), convert(it, String(name))]),
     );
   const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
+  const hashes = new Map(Object.entries(markIn(file, passwordsMark) ?? {}) as [string, string][]);
   const { authEnabled, authRevision } = tableOf("auth", (bytes) => bytes);
   return {
     enabled: authEnabled?.[0] === 1,
     revision: Number(authRevision?.readBigUInt64BE() ?? 1),
     secret: base64(randomBytes(32)),
-    users: tableOf("authUsers", (bytes) => {
+    users: tableOf("authUsers", (bytes, name) => {
       const { password, roles, options } = userIn(bytes);
-      return { password: options?.noPassword === true ? "" : password || lostHash, roles };
+      const hash = password || hashes.get(name) || lostHash;
+      return { password: options?.noPassword === true ? "" : hash, roles };
     }),
     roles: tableOf("authRoles", (bytes) =>
       roleIn(bytes).grants.map(({ type, key, end }) => {

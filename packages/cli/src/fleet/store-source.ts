@@ -6,6 +6,7 @@ import {
   contentOfSnapshot,
   contentOfStore,
   type KnownStore,
+  withoutLockout,
   withTokenKey,
 } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
@@ -20,6 +21,7 @@ import {
   readLocations,
 } from "../backup/locations.ts";
 import { momentOf } from "../backup/source.ts";
+import { commandCertificates } from "../connection/certificates.ts";
 import type { DataOptions } from "../data/options.ts";
 import { usageError } from "../failure/command-error.ts";
 import { note } from "../output/print.ts";
@@ -33,6 +35,8 @@ export interface SourceOptions extends DataOptions {
   readonly fromStore?: string;
   readonly fromSnapshot?: string;
   readonly dryRun?: true;
+  readonly acceptOpen?: true;
+  readonly allowAll?: true;
 }
 
 /** A store's content and, if known, its source store, backup and time. */
@@ -62,11 +66,21 @@ export async function readSource(
   note(
     `reading ${fromSnapshot ?? `store ${fromStore}`}${from === undefined ? "" : ` from ${from}`}`,
   );
-  if (fromSnapshot !== undefined) return await contentOfSnapshot(fromSnapshot);
+  if (fromSnapshot !== undefined) return unlocked(await contentOfSnapshot(fromSnapshot), options);
   const source = await (from === undefined
     ? contentOfStore(meridian, fromStore, readingOptions(options))
     : readBackup(name, present, { ...options, from }));
   return fromStore === name ? source : { ...source, ...withTokenKey(source, randomBytes(32)) };
+}
+
+/** Without TLS, authentication whose passwords are lost would shut every client out for good. */
+function unlocked(content: Content, { acceptOpen, allowAll }: SourceOptions): Content {
+  const open = commandCertificates() === undefined ? withoutLockout(content) : undefined;
+  if (open === undefined || (acceptOpen ?? allowAll)) return open ?? content;
+  throw usageError(
+    "the snapshot has authentication without passwords, so no client could log in: to turn that " +
+      "off, add --accept-open to `store restore`, or --allow-all to `store create`",
+  );
 }
 
 async function readBackup(

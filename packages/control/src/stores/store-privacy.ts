@@ -81,7 +81,8 @@ export function refuseUnknownSource(
   if (!hasPrivate && !isConfined) return;
   throw blocked(
     "the restore does not say where its content comes from, which may be private or " +
-      "restricted: upgrade the `meridian` command, or set `source` in the request",
+      "restricted: upgrade the `meridian` command, or set `source` in the request; " +
+      `for a snapshot of an earlier release, ${acceptOpen(name)}`,
   );
 }
 

@@ -1,5 +1,10 @@
 import { authenticationAt } from "@meridian/admin";
-import type { KnownStore, NodeRecord, Surroundings } from "@meridian/backup";
+import {
+  type KnownStore,
+  type NodeRecord,
+  presentTable,
+  type Surroundings,
+} from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { InputError } from "@meridian/input";
 import {
@@ -12,6 +17,7 @@ import {
   joinPath,
   parentOf,
   shell,
+  type StoreRecord,
   tablesPath,
 } from "@meridian/tree";
 
@@ -66,6 +72,7 @@ async function refuseOpenedPart(meridian: Meridian, part: ProtectedPart): Promis
     for (const [root, saved] of Object.entries(authentication))
       await refuseOpenedRoot(meridian, { ...part, stores }, root, saved);
   }
+  if (surroundings.some(({ isUnknown }) => isUnknown)) await refuseFormerKeys(meridian, part);
   await refuseOlderUsers(meridian, part);
   await refuseUnknownAncestors(meridian, part);
 }
@@ -95,6 +102,19 @@ async function refuseOpenedRoot(
   throw new InputError(
     `${isWithin(path, root) ? path : root} was closed by etcd's authentication, and would be ` +
       `open to other callers now: ${remedy}, or add --accept-open`,
+  );
+}
+
+/** Keys of a deleted etcd store may have had its authentication, if their backup does not tell. */
+async function refuseFormerKeys(meridian: Meridian, { nodes }: ProtectedPart): Promise<void> {
+  const path = nodes[0]?.path;
+  const isAround = ({ root }: StoreRecord): boolean => path !== root && isWithin(path ?? "", root);
+  if ((await visibleStores(meridian))?.some(isAround) !== false) return;
+  const former = (await presentTable(meridian, "eventual")).find(isAround);
+  if (former?.protocol !== "etcd") return;
+  throw new InputError(
+    `${path} was in store ${former.name}, which is gone, and the backup does not tell whether ` +
+      "that had etcd's authentication: create the store again, or add --accept-open",
   );
 }
 

@@ -29,6 +29,9 @@ type Residency = readonly string[] | undefined;
 /** The key in the bucket `meta` of an etcd snapshot that has the `ContentSource`, as JSON. */
 export const sourceMark = "meridianSource";
 
+/** The key beside it with the hashes of passwords that etcd cannot check, as JSON by user. */
+export const passwordsMark = "meridianPasswords";
+
 /** What content carries of its store. */
 export function sourceOf(store: ContentSource, atMs?: number): ContentSource {
   const { id, name, root, allow, ownTls, noClientCerts, residency } = store;

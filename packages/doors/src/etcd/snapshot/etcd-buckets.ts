@@ -1,4 +1,4 @@
-import { type ContentSource, sourceMark, type StoredValue } from "@meridian/tree";
+import { type ContentSource, passwordsMark, sourceMark, type StoredValue } from "@meridian/tree";
 import protobuf from "protobufjs";
 import type { Accounts } from "../auth/accounts.ts";
 import { isBcrypt } from "../auth/bcrypt.ts";
@@ -25,8 +25,8 @@ type Field = readonly [number, Int64 | Uint8Array | undefined];
 
 /**
  * The buckets of etcd's database for a store. It is compacted at its revision. etcd cannot check
- * the door's own hashes, so only imported passwords return. If authentication is on, it stays on:
- * root signs in with a certificate, and sets the others again.
+ * the door's own hashes, so they return only to a store. In etcd, authentication stays on: root
+ * signs in with a certificate, and sets the passwords again.
  */
 export function* etcdBuckets(
   state: StoreState,
@@ -55,6 +55,8 @@ export function* etcdBuckets(
   const marks = ["finishedCompactRev", "scheduledCompactRev"];
   const meta = marks.map((name) => boltEntry(name, revisionKey(revision, 0)));
   if (source !== undefined) meta.push(boltEntry(sourceMark, Buffer.from(JSON.stringify(source))));
+  const hashes = Object.entries(accounts.users).map(([name, { password }]) => [name, password]);
+  meta.push(boltEntry(passwordsMark, Buffer.from(JSON.stringify(Object.fromEntries(hashes)))));
   return {
     key: yield* versionsOf(keys, revision),
     lease: granted.sort(byKey),
