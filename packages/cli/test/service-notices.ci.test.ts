@@ -23,7 +23,7 @@ function listen(): { readonly told: string; readonly environment: NodeJS.Process
   const told = join(folder, "told");
   const program = join(folder, "systemd-notify");
   writeFileSync(told, "");
-  writeFileSync(program, `#!/bin/sh\necho "$@" >> ${told}\n`);
+  writeFileSync(program, `#!/bin/sh\necho "$PPID $@" >> ${told}\n`);
   chmodSync(program, 0o755);
   const path = `${folder}:${process.env["PATH"] ?? ""}`;
   return { told, environment: { PATH: path, NOTIFY_SOCKET: "/run/notify" } };
@@ -31,13 +31,37 @@ function listen(): { readonly told: string; readonly environment: NodeJS.Process
 
 test("systemd hears when the service is ready, that it lives, and when it stops", async () => {
   const { told, environment } = listen();
-  const notices = new ServiceNotices({ ...environment, WATCHDOG_USEC: "20000" });
-  notices.ready();
-  const heard = (): string[] => readFileSync(told, "utf8").trim().split("\n");
-  await vi.waitFor(() => expect(heard()).toContain(`--pid=${process.pid} WATCHDOG=1`), 60_000);
+  const notices = new ServiceNotices({ ...environment, WATCHDOG_USEC: "200000" });
+  const heard = (): string => readFileSync(told, "utf8");
+  const hears = (state: string) =>
+    vi.waitFor(() => expect(heard()).toContain(`--pid=${process.pid} ${state}`), 20_000);
+  const isReady = vi.fn(() => Promise.resolve(false));
+  const reported = notices.readyWhen(isReady);
+  await hears("STATUS=");
+  await vi.waitFor(() => expect(isReady.mock.calls.length).toBeGreaterThan(1), 20_000);
+  expect(heard()).not.toContain("READY=1");
+  isReady.mockResolvedValue(true);
+  await reported;
+  await hears("READY=1");
+  await hears("WATCHDOG=1");
   notices.stopping();
-  await vi.waitFor(() => expect(heard()).toContain(`--pid=${process.pid} STOPPING=1`), 60_000);
-  expect(heard()).toContain(`--pid=${process.pid} READY=1`);
+  await hears("STOPPING=1");
+  // One other process starts them all, since a fork of a large node holds its event loop.
+  const parents = new Set(heard().match(/^\d+/gm));
+  expect(parents.size).toBe(1);
+  expect(parents).not.toContain(String(process.pid));
+});
+
+test("a service that stops before it is ready never reports that it is", async () => {
+  const { told, environment } = listen();
+  const notices = new ServiceNotices(environment);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const reported = notices.readyWhen(() => promise);
+  notices.stopping();
+  resolve(true);
+  await reported;
+  await vi.waitFor(() => expect(readFileSync(told, "utf8")).toContain("STOPPING=1"), 20_000);
+  expect(readFileSync(told, "utf8")).not.toContain("READY=1");
 });
 
 test("systemd restarts a node however often it fails", () => {

@@ -3,6 +3,7 @@ import type { ClusterView, ServingNode } from "@meridian/serving";
 import { hasCountedRevisions } from "./membership/abilities-note.ts";
 import { countOnly } from "./peers/counted-peers.ts";
 import type { Replica } from "./replica.ts";
+import { learnersOf } from "./membership/current-topology.ts";
 
 /** The parts of a group member that a view exposes. */
 type ViewedMember = ServingNode &
@@ -66,7 +67,7 @@ export function viewOf(member: ViewedMember): ClusterView {
       return replica.isOvertaken;
     },
     get learners() {
-      return replica.configuration.learners;
+      return learnersOf(replica.configuration);
     },
     get departed() {
       return replica.departed;

@@ -497,7 +497,9 @@ export class GroupMember implements ServingNode {
   /** The status report of this member. */
   status(): Encodable<IStatusResponse> {
     const { version } = this.#options;
-    const { role, group } = this.#membership.self ?? this.#options;
+    const { role: current, group } = this.#membership.self ?? this.#options;
+    // The topology calls every learner of a region an observer, also one that is meant to vote.
+    const role = current === "regional-observer" ? this.#options.role : current;
     const uptimeMs = Math.floor(this.#options.clock.nowMs() - this.#startedAtMs);
     const memoryBytes = this.#options.memoryBytes();
     const loopDelay = this.#options.loopDelay?.();

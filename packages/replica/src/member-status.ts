@@ -14,6 +14,7 @@ import type { Report } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
 import type { Encodable, IStatusResponse } from "@meridian/wire";
 import type { MemberHealth } from "./health/member-health.ts";
+import { learnersOf } from "./membership/current-topology.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import type { Replica } from "./replica.ts";
 import type { MemberTier } from "./member-tier.ts";
@@ -62,7 +63,7 @@ export function memberStatus(
   const { place, incarnation, replica, sessions, tree } = member;
   const raft = replica.status();
   const { role, term, leader = "", commitIndex, firstIndex, lastIndex, recovering } = raft;
-  const state = replica.isRemoved ? "removed" : isOutside(place.node, raft) ? "waiting" : role;
+  const state = replica.isRemoved ? "removed" : stateOf(place.node, raft);
   return {
     ...facts,
     ...replica.timeouts,
@@ -147,11 +148,12 @@ function unmirrored({ topology, tree, place }: ReportingMember): readonly string
 }
 
 /**
- * Whether a member is missing from every known configuration. A new member that is catching up does
- * not count, since it knows a leader.
+ * The state of a member that was not removed. It is waiting if it is missing from every known
+ * configuration. A new member that is catching up does not count, since it knows a leader.
  */
-function isOutside(node: string, { configuration, leader }: Status): boolean {
-  return leader === undefined && !membersOf(configuration).includes(node);
+function stateOf(node: string, { configuration, leader, role }: Status): string {
+  if (leader === undefined && !membersOf(configuration).includes(node)) return "waiting";
+  return role === "follower" && learnersOf(configuration).includes(node) ? "learner" : role;
 }
 
 /** Explains what a member without a configuration is waiting for. */

@@ -76,6 +76,32 @@ test("members rejoin after all others have, and a backup follows through a recov
   await until("a backup of the new history", 60_000, () => hasMade(2));
 });
 
+test("each machine may be replaced as soon as systemd hears that the last is ready", async () => {
+  await using scratch = new Scratch("ready-to-replace");
+  const notify = '#!/bin/sh\necho "$2" >> "$NOTIFY_SOCKET"\n';
+  writeFileSync(`${scratch.path}/systemd-notify`, notify, { mode: 0o755 });
+  const noticesOf = (name: string): string => `${scratch.path}/${name}.notices`;
+  const environmentOf = (name: string) => {
+    return { NOTIFY_SOCKET: noticesOf(name), PATH: `${scratch.path}:${process.env["PATH"]}` };
+  };
+  await using cluster = await Cluster.start(scratch, 3, { dataLoss: "rejoin" }, { environmentOf });
+  const untilReady = ({ name }: Server) =>
+    until(`${name} is ready`, 60_000, () => {
+      return readFileSync(noticesOf(name), "utf8").includes("READY=1") || undefined;
+    });
+  await Promise.all(cluster.nodes.map(untilReady));
+  for (const node of cluster.nodes) {
+    await node.stop("SIGKILL");
+    rmSync(node.data, { recursive: true });
+    writeFileSync(noticesOf(node.name), "");
+    node.start();
+    await untilReady(node);
+    const { state } = await node.status();
+    expect(["follower", "leader"]).toContain(state);
+  }
+  await cluster.untilWritable();
+});
+
 test("a member that moved is found where it is", async () => {
   await using scratch = new Scratch("moved");
   await using cluster = await Cluster.start(scratch, 3);

@@ -112,7 +112,7 @@ function addReady(fleet: Command): void {
     .addHelpText(
       "after",
       `
-Run it on the node's machine. Pods run it as their startup probe.
+Run it on the node's machine. Pods and containers run it as their probe.
 
 Examples:
   $ meridian fleet ready fleet.yaml --node eu-west-1`,
@@ -150,7 +150,7 @@ function addUpgrade(fleet: Command): void {
     .option(
       "--command <command>",
       "command that upgrades one node; {node}, {host}, {address} and {region} are substituted",
-      "ssh {host} sudo systemctl restart meridian@{node}",
+      "ssh {host} sudo systemctl restart --no-block meridian@{node}",
     )
     .option("--wait <seconds>", "time to wait for each node to rejoin", wholeNumber(1, 86_400), 300)
     .option("--dry-run", "print the upgrade order without changing anything")

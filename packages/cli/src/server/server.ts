@@ -87,6 +87,7 @@ async function runNodes(
   { restore, onStarted = () => {} }: RunOptions,
 ): Promise<number> {
   refuseDoubles(configs);
+  const notices = new ServiceNotices();
   const impatience = new AbortController();
   const request = restore && restoreRequest(restore, impatience.signal);
   const directories = configs.flatMap(({ data }) => data ?? []);
@@ -108,8 +109,10 @@ async function runNodes(
   }
   const nodes = await Promise.all(starting);
   tell({ kind: "started" });
-  const notices = new ServiceNotices();
-  notices.ready();
+  void notices.readyWhen(async () => {
+    const answers = await Promise.all(nodes.map((node) => node.isReady()));
+    return answers.every(Boolean);
+  });
   onStarted();
   const failures = nodes.map(({ failed }) => failed);
   try {

@@ -1,3 +1,4 @@
+import { ownHealth } from "@meridian/admin";
 import { readCertificates } from "@meridian/security";
 import type { NodeConfig } from "@meridian/server/config";
 import { baseName } from "@meridian/server/topology";
@@ -34,10 +35,10 @@ export async function pendingStep(
   const node = find(name);
   if (node === undefined) return "to be added to the fleet file";
   const own = await statusOf(node);
-  if (node.role === "edge") return undefined;
+  if (own.role === "edge") return stepToServe(own);
   if (own.admission !== "" || own.recovering) return "to join its cluster";
   if (own.leader === "") return "to find a leader";
-  if (own.leader === own.node) return undefined;
+  if (own.leader === own.node) return stepToServe(own);
   const leader = find(own.leader);
   if (leader === undefined)
     return `to follow a leader that is in the fleet file (it follows ${own.leader})`;
@@ -45,7 +46,15 @@ export async function pendingStep(
   // The replacement for a member that lost its disk starts as a learner.
   return own.state === "learner" && node.role !== "regional-observer"
     ? "to become a voter"
-    : undefined;
+    : stepToServe(own);
+}
+
+/** Returns why `/readyz` would refuse a node with this status, as a step. */
+function stepToServe(status: IStatusResponse): string | undefined {
+  const { isReady, standing } = ownHealth(status);
+  if (isReady) return undefined;
+  const alarms = status.alarms.map(({ text }) => text).join("; ");
+  return `to serve: ${standing.verdict === "good" ? alarms : standing.reason}`;
 }
 
 /**

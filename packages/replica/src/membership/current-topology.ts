@@ -31,6 +31,18 @@ export function currentTopology(
   return [...old, ...members.filter(({ node }) => known.get(node)?.cluster !== cluster)];
 }
 
+/**
+ * Returns the members whose vote does not yet stand in for another's: the learners, and those that
+ * a joint configuration promotes. Suppose that a.2 replaces the lost a, beside b and c. Until the
+ * change is complete, it needs a quorum of a, b and c, so the loss of b would end the cluster.
+ */
+export function learnersOf(configuration: Configuration): readonly string[] {
+  const { learners, outgoingGroups } = configuration;
+  if (outgoingGroups.length === 0) return learners;
+  const former = outgoingGroups.flatMap(({ voters }) => voters);
+  return membersOf(configuration).filter((node) => !former.includes(node));
+}
+
 /** The current role of a member. `meant` is its configured role. */
 function roleOf(
   configuration: Configuration,

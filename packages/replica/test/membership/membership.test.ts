@@ -48,6 +48,26 @@ test("a member is added, catches up by a snapshot, and takes another's vote", as
   });
 });
 
+test("a new voter reports that it lacks its vote until the old quorum is not needed", async () => {
+  const stage = await started(1);
+  const { scene, group } = stage;
+  await withLearners(stage, "x4");
+  const member = group.member("x4");
+  const waiting = { role: "regional-voter", state: "learner" };
+  expect(member.status()).toMatchObject(waiting);
+  const leader = (await group.led()).place.node;
+  const remove = group.names.filter((name) => name !== leader).slice(0, 1);
+  const changed = channelTo(scene, leader).changeMembers({ promote: [{ node: "x4" }], remove });
+  const isJoint = (): boolean => member.replica.status().configuration.outgoingGroups.length > 0;
+  for (let ms = 0; ms < 1_000 && !isJoint(); ms += 1) await scene.run(1);
+  expect(isJoint()).toBe(true);
+  expect(member.status()).toMatchObject(waiting);
+  expect(group.member(leader).status()).toMatchObject({ state: "leader" });
+  await scene.clock.settled(changed);
+  await caughtUp(stage, "x4");
+  expect(member.status()).toMatchObject({ role: "regional-voter", state: "follower" });
+});
+
 for (const seed of [2, 3, 4]) {
   test(`all are replaced in one step under load, and nothing is lost (${seed})`, async () => {
     const stage = await started(seed);

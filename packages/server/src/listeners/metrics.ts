@@ -44,7 +44,8 @@ export interface MeasuredNode {
   readonly tls: RenewedTls | undefined;
   readonly doors: Pick<Doors, "stores">;
   readonly onRefusal: OnRefusal;
-  readonly isReady: () => boolean;
+  /** Whether the tier and the doors serve clients. */
+  readonly isServing: () => boolean;
   readonly journal: Pick<EventJournal, "counts">;
   /** Reports free disk space; undefined for a node without a data directory. */
   readonly growth: Pick<GrowthWatch, "diskFreeBytes"> | undefined;
@@ -63,15 +64,20 @@ export async function openMetrics(
   return serveMetrics(
     { host: host.replace(/^\[|\]$/g, ""), port },
     {
-      readiness: async () => {
-        const { isReady, findings } = ownHealth(await statusOf(node));
-        return { isReady: isReady && node.isReady(), problems: findings.map(({ text }) => text) };
-      },
+      readiness: () => readinessOf(node),
       ...(hasSecureMetrics(config) && securityOf(config, node)),
       guard: (server) => guardPort(server, httpPortRules, node.pipeline.admission),
       families: () => familiesOf(config, node),
     },
   );
+}
+
+/** Judges whether a node is ready, and lists the problems that it knows of. */
+export async function readinessOf(
+  node: MeasuredNode,
+): Promise<{ readonly isReady: boolean; readonly problems: readonly string[] }> {
+  const { isReady, findings } = ownHealth(await statusOf(node));
+  return { isReady: isReady && node.isServing(), problems: findings.map(({ text }) => text) };
 }
 
 /** Collects a node's metrics. */
@@ -113,7 +119,7 @@ function healthOf(status: IStatusResponse, node: MeasuredNode): ProcessFacts["he
   const faults = findings.flatMap(({ kind, isNotice }) => (isNotice ? [] : [kind]));
   const mirrors = ownMirrors(status, status.node);
   return {
-    isReady: isReady && node.isReady(),
+    isReady: isReady && node.isServing(),
     problems: new Map(faultKinds.map((kind) => [kind, faults.includes(kind)])),
     staleMirrors: new Map(mirrors.map(({ origin, verdict }) => [origin, verdict === "bad"])),
   };

@@ -76,8 +76,8 @@ class ReturningMember {
     return this.#node?.leaderTerm();
   }
 
-  isReady(): boolean {
-    return this.#node?.isReady() === true;
+  async isReady(): Promise<boolean> {
+    return (await this.#node?.isReady()) === true;
   }
 
   async retire(leaving: readonly string[]): Promise<void> {
@@ -174,14 +174,14 @@ class ReturningMember {
     if (remove.length === 0 && (own.standing !== "learner" || !isVoter)) return;
     const promote = isVoter ? [{ node: name, group }] : [];
     await this.#withRetries((operator) => operator.change({ promote, remove }));
-    void this.#announce({ name, removed: remove });
+    this.#announce({ name, removed: remove }).catch(this.#fail);
   }
 
   /** Logs a replacement once the node serves. It votes earlier, while it still applies the log. */
   async #announce(facts: object): Promise<void> {
     const node = this.#node;
     for (; !this.#closed && node === this.#node; await pause(readyPollMs)) {
-      if (this.isReady()) return this.#log.warn(facts, "replaced the lost member");
+      if (await this.isReady()) return this.#log.warn(facts, "replaced the lost member");
     }
   }
 

@@ -23,7 +23,7 @@ import { openData } from "../data/member-data.ts";
 import { withPlatformMethods } from "../listeners/admin-api.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
-import { type MeasuredNode, openMetrics } from "../listeners/metrics.ts";
+import { type MeasuredNode, openMetrics, readinessOf } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { compactStores } from "../listeners/auto-compaction.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
@@ -57,8 +57,8 @@ export interface Server {
   readonly storage: MemberData["storage"] | undefined;
   /** The Raft term of the known leader, if there is one. */
   leaderTerm(): number | undefined;
-  /** Whether the tier and the doors serve clients. */
-  isReady(): boolean;
+  /** What `/readyz` answers. */
+  isReady(): Promise<boolean>;
   /** Marks the node as not serving, and transfers leadership to a node that is not in `leaving`. */
   retire(leaving: readonly string[]): Promise<void>;
   /** Stops the listeners and the tier. The storage stays open. */
@@ -107,8 +107,8 @@ export async function startServer(
   const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers, () => measured));
   let isRetired = false;
-  const isReady = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
-  const measured: MeasuredNode = { ...parts, services, pipeline, isReady, member };
+  const isServing = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
+  const measured: MeasuredNode = { ...parts, services, pipeline, isServing, member };
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && hasData && { relay: relayed.accept }),
@@ -133,12 +133,13 @@ export async function startServer(
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
-  disposers.defer(inStep(systemClock, readyPollMs, () => grpc.setServing(isReady())));
+  disposers.defer(inStep(systemClock, readyPollMs, () => grpc.setServing(isServing())));
   const retire: Server["retire"] = async (leaving) => {
     isRetired = true;
     grpc.setServing(false);
     if (member) await retireMember(member, doors, leaving);
   };
+  const isReady = async () => isServing() && (await readinessOf(measured)).isReady;
   const leaderTerm = () => (member?.leader === undefined ? undefined : member.replica.soft.term);
   return { storage: data?.storage, stop: () => release(disposers), isReady, leaderTerm, retire };
 }

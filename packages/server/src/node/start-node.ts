@@ -20,8 +20,8 @@ export interface RunningNode {
   hasLeader(): boolean;
   /** The Raft term of the known leader, if there is one. */
   leaderTerm(): number | undefined;
-  /** Whether the node and its doors serve clients. */
-  isReady(): boolean;
+  /** What `/readyz` answers: whether the node serves clients, and the next one may be stopped. */
+  isReady(): Promise<boolean>;
   /**
    * Redirects new clients and transfers leadership, so that shutdown does not interrupt clients.
    * `leaving` lists the nodes that are shutting down at the same time.
@@ -111,7 +111,7 @@ async function start(
     failed,
     hasLeader: () => server.leaderTerm() !== undefined,
     leaderTerm: () => server.leaderTerm(),
-    isReady: () => server.isReady(),
+    isReady: () => restarts.then(() => server.isReady()),
     retire: (leaving) => restarts.then(() => server.retire(leaving)),
     async close() {
       isClosed = true;
