@@ -23,10 +23,13 @@ beforeAll(async () => {
 });
 
 /** A token from the issuer, or a forged one with other claims or another key. */
-function sign(claims: JWTPayload = {}, { key = keys.privateKey, kid = "1" } = {}): Promise<string> {
+function sign(
+  claims: JWTPayload = {},
+  { key = keys.privateKey, kid = "1", typ = "JWT" } = {},
+): Promise<string> {
   const payload = { iss: issuer, aud: audience, sub: "ann", groups: ["ops", 7], ...claims };
   return new SignJWT(payload)
-    .setProtectedHeader({ alg: "ES256", kid })
+    .setProtectedHeader({ alg: "ES256", kid, typ })
     .setExpirationTime(claims.exp ?? "5m")
     .sign(key);
 }
@@ -40,7 +43,11 @@ function directory(): string {
 /** The issuer's key server, which can be cut off. */
 async function keyServer() {
   let key = { ...(await exportJWK(keys.publicKey)), kid: "1", alg: "ES256" };
-  const server = createServer((_, response) => response.end(JSON.stringify({ keys: [key] })));
+  const state = { status: 200, fetches: 0, use: "sig" };
+  const server = createServer((_, response) => {
+    state.fetches += 1;
+    response.writeHead(state.status).end(JSON.stringify({ keys: [{ ...key, use: state.use }] }));
+  });
   await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
   const close = (): void => {
     server.close();
@@ -50,7 +57,8 @@ async function keyServer() {
   const rotate = async (): Promise<void> => {
     key = { ...(await exportJWK(others.publicKey)), kid: "2", alg: "ES256" };
   };
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`, close, rotate };
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`;
+  return { url, close, rotate, state };
 }
 
 async function book(settings: Partial<TokenSettings>, data?: string): Promise<TokenBook> {
@@ -132,6 +140,73 @@ test("a key set has one saved copy, whatever else its issuer lists", async () =>
   await expect(verify(entry)).rejects.toThrow("no such key");
 });
 
+/** Serves `status` behind an issuer's keys. Returns a function that calls it with a token. */
+async function gateOf(jwks: string): Promise<(token: string) => Promise<string>> {
+  const tokens = await book({ issuers: [{ issuer, jwks, audience }] });
+  const admin = { status: () => ({}), topology: () => ({}), transferLeadership: () => ({}) };
+  const server = await serve({ listen: "127.0.0.1:0", tokens, admin });
+  closing.push(() => server.close());
+  return async (token) => {
+    const channel = openChannel(server.address, { bearer: () => token });
+    closing.push(() => channel.close());
+    return await channel.status().then(() => "served", String);
+  };
+}
+
+test("a token is refused for good only after its issuer has denied its key", async () => {
+  const { url, rotate, state } = await keyServer();
+  const call = await gateOf(url);
+  expect(await call(await sign())).toBe("served");
+  await rotate();
+  const rotated = await sign({}, { key: others.privateKey, kid: "2" });
+  const unknown = await sign({}, { kid: "9" });
+  expect(await call(rotated)).toMatch(/REGION_UNAVAILABLE.*within 30 s/);
+  expect(state.fetches).toBe(1);
+
+  state.status = 503;
+  using now = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 31_000);
+  for (const token of [rotated, unknown, rotated]) {
+    expect(await call(token)).toMatch(/REGION_UNAVAILABLE.*cannot fetch .*keys/);
+  }
+  expect(state.fetches).toBe(2);
+  expect(await call(await sign({ jti: "2" }))).toBe("served");
+
+  state.status = 200;
+  now.mockReturnValue(Date.now() + 3_000);
+  expect(await call(rotated)).toBe("served");
+  expect(await call(unknown)).toMatch(/UNAUTHENTICATED.*has no such key/);
+  expect(state.fetches).toBe(3);
+});
+
+test("a node without saved keys does not judge tokens while their issuer is away", async () => {
+  const { url, close } = await keyServer();
+  close();
+  const call = await gateOf(url);
+  expect(await call(await sign())).toContain("REGION_UNAVAILABLE");
+});
+
+test.each([
+  ["jwt-svid", true],
+  ["x509-svid", false],
+  ["enc", false],
+])("whether a key for %s verifies tokens is %s, at a URL and in a file", async (use, verifies) => {
+  const { url, state } = await keyServer();
+  state.use = use;
+  const file = join(directory(), "bundle.json");
+  writeFileSync(file, await (await fetch(url)).text());
+  for (const jwks of [url, file]) {
+    const tokens = await book({ issuers: [{ issuer, jwks, audience }] });
+    expect(await tokens.verify(await sign()).then(Boolean, () => false)).toBe(verifies);
+  }
+});
+
+test.each(["at+jwt", "application/AT+JWT", "JOSE"])("the type %s is accepted", async (typ) => {
+  const tokens = await book({ issuers: [{ issuer, jwks: await keyFile(keys), audience }] });
+  expect(await tokens.verify(await sign({}, { typ }))).toContain("user:ann");
+});
+
+const logout = { events: { "http://schemas.openid.net/event/backchannel-logout": {} } };
+
 test("keys that an earlier release saved stay in use", async () => {
   const { url, close } = await keyServer();
   const [data, settings] = [directory(), { issuers: [{ issuer, jwks: url, audience }] }];
@@ -149,6 +224,12 @@ test.each<[string, () => Promise<string>, RegExp]>([
   ["forged", () => sign({}, { key: others.privateKey }), /it is not signed by https:.*login/],
   ["with another key", () => sign({}, { kid: "9" }), /https:.*login\.example\.net has no such key/],
   ["without a subject", () => sign({ sub: undefined }), /its sub claim is missing or invalid/],
+  ["with an empty subject", () => sign({ sub: "" }), /its sub claim is missing or invalid/],
+  ["whose subject is null", () => sign({ sub: null as never }), /its sub claim is missing/],
+  ["whose subject is an object", () => sign({ sub: {} as never }), /its sub claim is missing/],
+  ["of another type", () => sign({}, { typ: "logout+jwt" }), /its type is "logout\+jwt"/],
+  ["that announces a logout", () => sign(logout), /it announces a logout/],
+  ["bound to a key", () => sign({ cnf: { jkt: "a" } }), /it is bound to a key/],
   ["without sense", () => Promise.resolve("abc"), /neither a signed token \(JWT\) nor a token/],
 ])("a token %s is refused with the reason", async (_, make, reason) => {
   const jwks = await keyFile(keys);

@@ -16,7 +16,7 @@ export {
 } from "./grpc/admission/socket-server.ts";
 export { type DenyList, type Holder, identityOfPem } from "./identity/certificate-holder.ts";
 export type { IdentityRule } from "./identity/identity-mapping.ts";
-export type { TokenVerifier } from "./identity/token-verifier.ts";
+export { type TokenVerifier, UndecidedToken } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
 export type { NameBook } from "./names/name-book.ts";

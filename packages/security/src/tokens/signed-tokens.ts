@@ -1,5 +1,6 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
-import type { CryptoKey, JWTPayload, JWTVerifyOptions } from "jose";
+import { UndecidedToken } from "@meridian/transport";
+import type { CryptoKey, JWTPayload, JWTVerifyOptions, JWTVerifyResult } from "jose";
 import { type IssuerKeys, openIssuerKeys } from "./issuer-keys.ts";
 
 /** A trusted JWT issuer, such as a company's identity provider. */
@@ -30,6 +31,10 @@ const algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"].concat
   ["ES256", "ES384", "ES512"],
   ["EdDSA", "Ed25519"],
 );
+/** The values of `typ` that a bearer token may have. Others name another purpose: RFC 8725, 3.11. */
+const bearerTypes = /^(?:application\/)?(?:jwt|at\+jwt|jose)$/i;
+/** The event of a logout token, which need not have a type. */
+const logoutEvent = "http://schemas.openid.net/event/backchannel-logout";
 /** Tolerated clock skew between an issuer and this node. */
 const clockToleranceSeconds = 30;
 
@@ -70,6 +75,7 @@ export class SignedTokens {
 
   /**
    * Verifies a JWT. The first issuer entry that accepts the token determines its groups.
+   * @throws {UndecidedToken} if its key is unknown, and its issuer cannot be asked now.
    * @throws {Error} with the reason if the token is invalid.
    */
   async prove(token: string, nowMs: number): Promise<SignedProof> {
@@ -90,13 +96,14 @@ export class SignedTokens {
     let refusal: Error | undefined;
     for (const entry of entries) {
       if (!audiencesOf(entry).some((audience) => addressees.includes(audience))) continue;
-      try {
-        const payload = await verified(token, entry, nowMs);
-        const untilMs = ((payload.exp ?? 0) + clockToleranceSeconds) * 1_000;
-        return { identities: identitiesOf(payload, entry), untilMs };
-      } catch (error) {
-        refusal ??= new Error(reasonOf(error as Error, entry), { cause: error });
-      }
+      const result = await verified(token, entry, nowMs).catch((error: Error) => {
+        if (error instanceof UndecidedToken) refusal = error;
+        refusal ??= new Error(reasonOf(error, entry), { cause: error });
+      });
+      if (result === undefined) continue;
+      checkBearer(result);
+      const untilMs = ((result.payload.exp ?? 0) + clockToleranceSeconds) * 1_000;
+      return { identities: identitiesOf(result.payload, entry), untilMs };
     }
     throw refusal ?? new Error(wrongAudience(claimed, entries));
   }
@@ -111,7 +118,7 @@ function audiencesOf({ audience }: TrustedIssuer): string[] {
 }
 
 /** Checks signature and claims. A token without a key ID may be signed by any published key. */
-async function verified(token: string, entry: OpenIssuer, nowMs: number): Promise<JWTPayload> {
+async function verified(token: string, entry: OpenIssuer, nowMs: number): Promise<JWTVerifyResult> {
   const { errors, jwtVerify } = await import("jose");
   const options: JWTVerifyOptions = {
     issuer: entry.issuer,
@@ -119,23 +126,39 @@ async function verified(token: string, entry: OpenIssuer, nowMs: number): Promis
     algorithms,
     currentDate: new Date(nowMs),
     clockTolerance: clockToleranceSeconds,
-    requiredClaims: ["sub", "exp"],
+    requiredClaims: ["exp"],
   };
   let candidates: AsyncIterable<CryptoKey>;
   try {
-    return (await jwtVerify(token, entry.keys.find, options)).payload;
+    return await jwtVerify(token, entry.keys.find, options);
   } catch (error) {
     if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error;
     candidates = error;
   }
   for await (const key of candidates) {
     try {
-      return (await jwtVerify(token, key, options)).payload;
+      return await jwtVerify(token, key, options);
     } catch (error) {
       if (!(error instanceof errors.JWSSignatureVerificationFailed)) throw error;
     }
   }
   throw new errors.JWSSignatureVerificationFailed();
+}
+
+/** Refuses a signed token that names no subject, or that its issuer did not mean for a bearer. */
+function checkBearer({ payload, protectedHeader: { typ = "JWT" } }: JWTVerifyResult): void {
+  if (typeof payload.sub !== "string" || payload.sub === "") {
+    throw new Error("its sub claim is missing or invalid");
+  }
+  if (!bearerTypes.test(typ)) {
+    throw new Error(`its type is ${JSON.stringify(typ)}, not JWT, at+jwt or JOSE`);
+  }
+  if (memberOf(payload["events"], logoutEvent) !== undefined) {
+    throw new Error("it announces a logout");
+  }
+  if (payload["cnf"] !== undefined) {
+    throw new Error("it is bound to a key (cnf), whose possession this node cannot check");
+  }
 }
 
 function identitiesOf(

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Metadata } from "@grpc/grpc-js";
 import { grpcStatusOf, MeridianError } from "@meridian/wire";
-import type { TokenVerifier } from "../../identity/token-verifier.ts";
+import { type TokenVerifier, UndecidedToken } from "../../identity/token-verifier.ts";
 import { chargeOf, overloadOf } from "../charges/call-charge.ts";
 import { dismissCall, serverInternals } from "../internals.ts";
 
@@ -45,6 +45,7 @@ export class TokenGate {
   /**
    * Verifies a call's token and returns its identities.
    * @throws {MeridianError} UNAUTHENTICATED with the reason, if the token is invalid.
+   * @throws {MeridianError} REGION_UNAVAILABLE if the token cannot be checked now.
    * @throws {MeridianError} OVERLOADED if the caller has too many checks waiting.
    */
   async prove(call: object, token: string, isStream: boolean): Promise<readonly string[]> {
@@ -54,6 +55,10 @@ export class TokenGate {
     } catch (error) {
       if (error instanceof MeridianError && error.code === "OVERLOADED") throw error;
       const { message: cause } = error as Error;
+      if (error instanceof UndecidedToken) {
+        const message = `the caller's bearer token cannot be checked yet: ${cause}; try again`;
+        throw new MeridianError("REGION_UNAVAILABLE", message);
+      }
       const message = `the caller's bearer token was rejected: ${cause}; present a valid token`;
       throw new MeridianError("UNAUTHENTICATED", message);
     }
