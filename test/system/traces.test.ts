@@ -12,10 +12,13 @@ const traceId = "5".repeat(32);
 const spanId = "6".repeat(16);
 const ended: string[] = [];
 
-/** Records every operation as the same span. */
+const sampled = { traceId, spanId, traceFlags: 1 };
+const unsampled = { traceId: "7".repeat(32), spanId, traceFlags: 0 };
+
+/** Declines the first operation, and records every other as the same span. */
 const tracer: Tracer = {
   startSpan: (name) => ({
-    spanContext: () => ({ traceId, spanId, traceFlags: 1 }),
+    spanContext: () => (ended.length === 0 ? unsampled : sampled),
     setAttribute: () => undefined,
     setStatus: () => undefined,
     end: () => ended.push(name),
@@ -45,8 +48,9 @@ test("a trace goes from client to leader, and a lost collector does no harm", as
   });
   const endpoints = ready.endpoints.regional["local"] ?? [];
   await using client = await connect({ endpoints, tracer });
+  await client.create("/unsampled", "value");
   await client.create("/secret", "value");
-  expect(ended).toEqual(["meridian create"]);
+  expect(ended).toEqual(["meridian create", "meridian create"]);
   const spans = await until("all spans have arrived", 10_000, () => {
     const ours = collector.spans.filter((span) => span.traceId === traceId);
     return ours.filter(({ name }) => name === "append").length === 3 ? ours : undefined;
@@ -55,6 +59,7 @@ test("a trace goes from client to leader, and a lost collector does no harm", as
   expect(create?.parentSpanId).toBe(spanId);
   const names = spans.filter((span) => span.parentSpanId === create?.spanId).map((one) => one.name);
   expect(names).toEqual(expect.arrayContaining(["append", "quorum", "apply"]));
+  expect(collector.spans.filter((span) => span.traceId === unsampled.traceId)).toEqual([]);
 
   collector.refuse();
   for (let count = 0; count < 100; count += 1) await client.set("/secret", `${count}`);

@@ -31,8 +31,8 @@ const errorStatus = 2;
 const operations = ["get", "set", "create", "delete", "multi", "exists", "children", "sync"];
 
 /**
- * Runs an operation in its own span. `run` receives the trace context for its requests, which is ""
- * if the span is not recorded.
+ * Runs an operation in its own span. `run` receives the trace context for its requests, which also
+ * tells a node not to record it. It is "" if the tracer is off, and so has ids of zeros.
  */
 export async function traced<T>(
   tracer: Tracer,
@@ -43,9 +43,9 @@ export async function traced<T>(
   const attributes = { "db.system.name": "meridian", "db.operation.name": operation };
   const span = tracer.startSpan(`meridian ${operation}`, { kind: clientKind, attributes });
   const { traceId, spanId, traceFlags } = span.spanContext();
-  const isRecorded = (traceFlags & 1) === 1;
+  const isOff = /^0*$/.test(traceId);
   try {
-    return await run(isRecorded ? `00-${traceId}-${spanId}-01` : "");
+    return await run(isOff ? "" : `00-${traceId}-${spanId}-0${traceFlags & 1}`);
   } catch (error) {
     span.setAttribute("error.type", error instanceof MeridianError ? error.code : String(error));
     span.setStatus({ code: errorStatus });

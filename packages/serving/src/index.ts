@@ -57,7 +57,13 @@ export {
   topologyResponse,
 } from "./status.ts";
 export { addressFor, isGroupMember, type TopologyNode, topologyWith } from "./topology.ts";
-export type { TracedChange, Traces, TraceSpan, TraceStep } from "./traces/traces.ts";
+export {
+  isSampled,
+  type TracedChange,
+  type Traces,
+  type TraceSpan,
+  type TraceStep,
+} from "./traces/traces.ts";
 export { defaultDeadlineMs, type UnnumberedOutcome, Writes } from "./writes/writes.ts";
 export type { AdmissionCounts } from "./admission/admission-controller.ts";
 export { admissionLimits, type GivenAdmissionLimits } from "./admission/admission-limits.ts";

@@ -1,5 +1,6 @@
 import type { Span, Tracer } from "@opentelemetry/api";
 import {
+  isSampled,
   type Log,
   type OperationName,
   type Traces,
@@ -143,10 +144,6 @@ export class NodeTraces implements Traces {
     const links = name === "arrive" && parent !== "" ? [{ context: origin }] : [];
     return recording(this.#tracer.startSpan(name, { kind, attributes, links }, context));
   }
-}
-
-function isSampled(traceparent: string): boolean {
-  return (Number.parseInt(traceparent.slice(-2), 16) & 1) === 1;
 }
 
 function recording(span: Span): TraceSpan {

@@ -1,4 +1,4 @@
-import type { OfferedWrite, WriteOutcome } from "@meridian/serving";
+import { isSampled, type OfferedWrite, type WriteOutcome } from "@meridian/serving";
 import { invariant, OpenRequests } from "@meridian/transport";
 import type { Applied, Command } from "@meridian/tree";
 import { DrainRate } from "./drain-rate.ts";
@@ -42,7 +42,8 @@ export class AcceptedWrite {
     this.attachment = write.attachment ?? 0;
     this.bytes = write.bytes;
     this.repeatable = write.repeatable;
-    this.traceparent = write.traceparent ?? "";
+    const { traceparent = "" } = write;
+    this.traceparent = isSampled(traceparent) ? traceparent : "";
     this.deadlineAtMs = write.deadlineAtMs;
     this.done = write.done;
     this.ticket = write.ticket;

@@ -39,9 +39,16 @@ export interface TracedChange {
   readonly traceparent: string;
 }
 
-const form = /^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
+const form = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
+/** W3C Trace Context forbids version `ff`, further fields in version `00`, and ids of zeros. */
+const forbidden = /^(?:ff|00.{54}|..-0{32}|.{35}-0{16})/;
 
-/** The trace context that a client sent, or "" if it is invalid. */
+/** The trace context that a client sent, in the form of version 00, or "" if it is invalid. */
 export function soundTraceparent(text: string): string {
-  return form.test(text) ? text : "";
+  return form.test(text) && !forbidden.test(text) ? `00${text.slice(2, 55)}` : "";
+}
+
+/** Whether a sound trace context asks to be recorded. "" does not. */
+export function isSampled(traceparent: string): boolean {
+  return traceparent !== "" && (Number.parseInt(traceparent.slice(-2), 16) & 1) === 1;
 }
