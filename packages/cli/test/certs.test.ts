@@ -1,14 +1,19 @@
+import { createPrivateKey } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createSecureContext } from "node:tls";
 
 import { readCertificates } from "@meridian/security";
 import { CertificateDirectory } from "@meridian/security/certificate-directory";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
-import { init, issue, issueFleet, renew } from "../src/certs/certs.ts";
+import { init, issue, issueFleet, renew, show } from "../src/certs/certs.ts";
 import { addDataKey } from "../src/certs/data-keys.ts";
-import { chooseCertificates } from "../src/connection/certificates.ts";
+import {
+  chooseCertificates,
+  readCertificates as readAsCaller,
+} from "../src/connection/certificates.ts";
 import { render } from "../src/deployment/fleet-commands.ts";
 import { collectOutput } from "./support/printed.ts";
 
@@ -115,4 +120,40 @@ test("a changed fleet file names the certificates and renderings that it outdate
   }
   expect(printed.err).toContain("eu-1.pem is not valid for eu-1.b.example.net");
   expect(printed.err).toContain("config/eu-2.yaml is left over from an earlier render");
+});
+
+test.each(["pkcs8", "sec1"] as const)("a %s key with a passphrase is named", async (type) => {
+  await init({ dir, days, platform: "shop" });
+  await issue("n1", { dir, days, ...node });
+  const files = new CertificateDirectory(dir).filesOf("n1");
+  for (const file of [files.key, join(dir, "ca.key")]) {
+    const protection = { cipher: "aes-256-cbc", passphrase: "secret" };
+    const key = createPrivateKey(readFileSync(file));
+    writeFileSync(file, key.export({ type, format: "pem", ...protection }));
+  }
+  expect(() => chooseCertificates(files)).toThrow(`${files.key} is protected by a passphrase`);
+  const issued = issue("n2", { dir, days, ...node });
+  await expect(issued).rejects.toThrow("ca.key is protected by a passphrase");
+});
+
+test.each(["", "\u{feff}"])("certificates joined by %j are all read and shown", async (joint) => {
+  await init({ dir, days, platform: "shop" });
+  await issue("n1", { dir, days, ...node });
+  const files = new CertificateDirectory(dir).filesOf("n1");
+  const parts = [files.certificate, files.authority].map((it) => readFileSync(it, "utf8").trim());
+  writeFileSync(files.certificate, parts.join(joint));
+  for (const { certificate: cert, key } of [readCertificates(files), readAsCaller(files)]) {
+    expect(() => createSecureContext({ cert, key })).not.toThrow();
+  }
+  const shown = async (file?: string): Promise<unknown> => {
+    const printed = collectOutput();
+    await show(file, { dir, output: "json" });
+    return (JSON.parse(printed.out) as { certificates: unknown }).certificates;
+  };
+  expect(await shown(files.certificate)).toHaveLength(2);
+  expect(await shown()).toMatchObject([{ name: "ca" }, { name: "n1" }, { name: "n1" }]);
+  writeFileSync(files.certificate, parts.join("\n").replace(/(?<=-\n-.*\n)..../, ""));
+  const damaged = `certificate 2 in ${files.certificate} is damaged`;
+  await expect(shown(files.certificate)).rejects.toThrow(damaged);
+  expect(() => readCertificates(files)).toThrow(damaged);
 });

@@ -15,6 +15,7 @@ import { isCutOff } from "./connection/cut-off.ts";
 import { LostRegions } from "./connection/lost-regions.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
 import { ZoneAnnouncements } from "./connection/zone-announcements.ts";
+import { pemOf } from "./connection/pem-option.ts";
 import { checkOptions } from "./option-check.ts";
 import { optionNames } from "./option-names.ts";
 import {
@@ -130,15 +131,7 @@ function channelOpener(
 /** Converts certificates for the transport. With `hasToken`, no client certificate is required. */
 function checked(certificates: ClientCertificates, hasToken: boolean): ClientTls {
   checkOptions(certificates, optionNames.certificates);
-  const pem = (key: keyof ClientCertificates): Buffer => {
-    const value: unknown = certificates[key];
-    const bytes = typeof value === "string" || value instanceof Uint8Array;
-    if (bytes && Buffer.from(value).includes("-----BEGIN ")) return Buffer.from(value);
-    throw invalidArgument(
-      `tls.${key} must be the contents of a PEM file`,
-      bytes ? "data that is not PEM" : value,
-    );
-  };
+  const pem = (name: keyof ClientCertificates): Buffer => pemOf(name, certificates[name]);
   const { certificate, key } = certificates;
   const isAnonymous = certificate === undefined && key === undefined && hasToken;
   const own = isAnonymous ? {} : { certificate: pem("certificate"), key: pem("key") };

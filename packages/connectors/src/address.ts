@@ -1,4 +1,4 @@
-import { InputError, readPem } from "@meridian/input";
+import { InputError, readPem, readPrivateKey } from "@meridian/input";
 
 import type { Server, SourcePlace } from "./source-place.ts";
 
@@ -114,9 +114,12 @@ export function placeOf(
   { auth, cacert, cert, key }: SourceOptions,
 ): SourcePlace {
   if ((cacert ?? cert ?? key) === undefined) return { servers, auth };
-  const read = (file: string | undefined): Buffer | undefined =>
-    file === undefined ? undefined : readPem(file);
-  const tls = { ca: read(cacert), cert: read(cert), key: read(key), allowPartialTrustChain: true };
+  const tls = {
+    ca: cacert === undefined ? undefined : readPem(cacert),
+    cert: cert === undefined ? undefined : readPem(cert),
+    key: key === undefined ? undefined : readPrivateKey(key),
+    allowPartialTrustChain: true,
+  };
   return { servers, auth, tls };
 }
 

@@ -8,7 +8,7 @@ export { hasCode, InputError, OperatorError } from "./errors.ts";
 export { replaceFile, syncDirectory } from "./files/durable-file.ts";
 export { faultOfPath } from "./files/file-path.ts";
 export { makeDirectory } from "./files/new-directory.ts";
-export { readPem } from "./files/pem.ts";
+export { certificatesIn, readPem, readPrivateKey } from "./files/pem.ts";
 export { readInput, readStdin, stdinMark, textOf } from "./files/read-input.ts";
 export {
   type Address,

@@ -1,8 +1,15 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 
-import { InputError, makeDirectory, replaceFile } from "@meridian/input";
+import {
+  certificatesIn,
+  InputError,
+  makeDirectory,
+  readPem,
+  readPrivateKey,
+  replaceFile,
+} from "@meridian/input";
 import { identityOfNames, type Identity } from "@meridian/transport";
 
 import type { KeyPair } from "./authority.ts";
@@ -51,7 +58,7 @@ export class CertificateDirectory {
 
   /**
    * Reads the authority's certificate and key.
-   * @throws {InputError} if the directory has no authority.
+   * @throws {InputError} if the directory has no authority, or its files are unusable.
    */
   authority(): KeyPair {
     const { certificate, key } = this.#pair(authorityName);
@@ -60,7 +67,7 @@ export class CertificateDirectory {
         `${this.path} contains no certificate authority; create one with \`meridian certs init\``,
       );
     }
-    return { certificate: readFileSync(certificate, "utf8"), key: readFileSync(key, "utf8") };
+    return { certificate: String(readPem(certificate)), key: String(readPrivateKey(key)) };
   }
 
   storeAuthority(pair: KeyPair): void {
@@ -78,7 +85,7 @@ export class CertificateDirectory {
     replaceFile(certificate, pair.certificate, 0o644);
   }
 
-  /** Lists all certificates, starting with the authority's. */
+  /** Lists the first certificate of each file, starting with the authority's. */
   list(): readonly CertificateView[] {
     if (!existsSync(this.path)) return [];
     const names = readdirSync(this.path)
@@ -100,16 +107,22 @@ export class CertificateDirectory {
 }
 
 /**
- * Reads and summarizes a certificate file.
+ * Summarizes the first certificate in a file, which is its owner's.
  * @throws {InputError} when the file holds no certificate.
  */
 export function viewOf(name: string, file: string): CertificateView {
-  let certificate: X509Certificate;
-  try {
-    certificate = new X509Certificate(readFileSync(file));
-  } catch (error) {
-    throw new InputError(`${file} is not a PEM certificate: ${(error as Error).message}`);
-  }
+  return summaryOf(name, new X509Certificate(readPem(file)));
+}
+
+/**
+ * Summarizes every certificate in a file, such as a chain or a bundle of CAs.
+ * @throws {InputError} when the file holds none, or a damaged one.
+ */
+export function viewsOf(name: string, file: string): readonly CertificateView[] {
+  return Array.from(certificatesIn(readPem(file), file), (each) => summaryOf(name, each));
+}
+
+function summaryOf(name: string, certificate: X509Certificate): CertificateView {
   const names = (certificate.subjectAltName ?? "").split(", ");
   const hosts = names.flatMap((each) => /^(?:DNS|IP Address):(.*)$/.exec(each)?.[1] ?? []);
   return {

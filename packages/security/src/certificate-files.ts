@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync, statSync, unwatchFile, watchFile } from "node:fs";
+import { statSync, unwatchFile, watchFile } from "node:fs";
+import { certificatesIn, readPem, readPrivateKey } from "@meridian/input";
 import { identityOfPem, type IdentityRule, type RenewedTls, type Tls } from "@meridian/transport";
 import { shell } from "@meridian/zones";
 import { zookeeperNameOf } from "./zookeeper-name.ts";
@@ -38,9 +39,13 @@ const pollMs = 2_000;
  */
 export function readCertificates(files: MappedTlsFiles): Tls {
   const { authority, certificate, key, identities, needsIdentity = false } = files;
-  const tls = { authority: read(authority), certificate: read(certificate), key: read(key) };
-  parse(authority, "a certificate", () => new X509Certificate(tls.authority));
-  const own = parse(certificate, "a certificate", () => new X509Certificate(tls.certificate));
+  const tls = {
+    authority: readPem(authority),
+    certificate: readPem(certificate),
+    key: readPrivateKey(key),
+  };
+  const chain = [...certificatesIn(tls.certificate, certificate)];
+  const own = new X509Certificate(tls.certificate);
   // A node without its own identity would not enforce roles at all.
   if (identities !== undefined && identityOfPem(tls.certificate, { identities }) === undefined) {
     const names = own.subjectAltName ?? own.subject;
@@ -48,14 +53,9 @@ export function readCertificates(files: MappedTlsFiles): Tls {
   }
   const fault = needsIdentity && identities === undefined && identityFault(tls.certificate);
   if (fault) throw new Error(`${certificate} ${fault}`);
-  if (tls.key.includes("ENCRYPTED")) {
-    throw new Error(
-      `${key} is protected by a passphrase, which is not supported: store it without one`,
-    );
-  }
-  const secret = parse(key, "a private key", () => createPrivateKey(tls.key));
+  const secret = createPrivateKey(tls.key);
   if (own.checkPrivateKey(secret)) return tls;
-  const isLater = certificatesIn(tls.certificate).some((each) => each.checkPrivateKey(secret));
+  const isLater = chain.some((each) => each.checkPrivateKey(secret));
   throw new Error(
     isLater
       ? `the certificate for ${key} must come first in ${certificate}`
@@ -102,11 +102,6 @@ function hasExpired({ certificate }: Tls, now: Date): boolean {
 
 /** The file mode bits for "other" users. */
 const othersMask = 0o007;
-
-function certificatesIn(pem: Buffer): readonly X509Certificate[] {
-  const blocks = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
-  return (pem.toString("latin1").match(blocks) ?? []).map((block) => new X509Certificate(block));
-}
 
 /**
  * Reads certificates and reloads them when their files change. A failed reload is reported to
@@ -157,24 +152,4 @@ export function watchCertificates(
       for (const path of paths) unwatchFile(path, reload);
     },
   };
-}
-
-function read(path: string): Buffer {
-  try {
-    const bytes = readFileSync(path);
-    // Skip any byte order mark, which would hide the PEM header from the parser.
-    return bytes.subarray(Math.max(0, bytes.indexOf("-----BEGIN ")));
-  } catch (error) {
-    throw new Error(`cannot read ${path}: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-function parse<T>(path: string, expected: string, make: () => T): T {
-  try {
-    return make();
-  } catch (error) {
-    throw new Error(`${path} contains no ${expected.replace(/^a /, "")} in PEM form`, {
-      cause: error,
-    });
-  }
 }

@@ -1,14 +1,13 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 
 import { backupAgentsOf, hostsOf, readFleet } from "@meridian/fleet/file";
-import { listOf, meantAddress, parseAddress } from "@meridian/input";
+import { listOf, meantAddress, parseAddress, readPem } from "@meridian/input";
 import { createAuthority, issueCertificate, type Subject } from "@meridian/security";
 import {
   CertificateDirectory,
   type CertificateView,
-  viewOf,
+  viewsOf,
 } from "@meridian/security/certificate-directory";
 import { identityUri, isIdentityPart, type IdentityRole } from "@meridian/transport";
 
@@ -115,7 +114,7 @@ export async function issueFleet(file: string, options: CertsOptions): Promise<E
 }
 
 function checkHosts(file: string, hosts: readonly string[]): void {
-  const certificate = new X509Certificate(readFileSync(file));
+  const certificate = new X509Certificate(readPem(file));
   for (const host of hosts) {
     if (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) continue;
     note(
@@ -145,7 +144,11 @@ export async function show(
   file: string | undefined,
   { dir, output }: { readonly dir: string; readonly output: Output },
 ): Promise<ExitCode> {
-  const views = file === undefined ? new CertificateDirectory(dir).list() : [viewOf(file, file)];
+  const directory = new CertificateDirectory(dir);
+  const views =
+    file === undefined
+      ? directory.list().flatMap(({ name }) => viewsOf(name, directory.filesOf(name).certificate))
+      : viewsOf(file, file);
   if (output === "json") await printJson({ certificates: views.map(jsonOf) });
   else
     await print(

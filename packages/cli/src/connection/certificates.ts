@@ -1,7 +1,7 @@
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import { createPrivateKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 
-import { decodeText, readPem } from "@meridian/input";
+import { certificatesIn, decodeText, readPem, readPrivateKey } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
 import type { Channel, ChannelOptions, ClientTls } from "@meridian/transport";
 
@@ -36,7 +36,7 @@ export function readCertificates(files: CallerFiles): ClientTls {
   const tls = {
     authority: readPem(files.authority),
     ...(files.certificate === undefined ? {} : { certificate: readPem(files.certificate) }),
-    ...(files.key === undefined ? {} : { key: readPem(files.key) }),
+    ...(files.key === undefined ? {} : { key: readPrivateKey(files.key) }),
   };
   checkPair(files, tls);
   return tls;
@@ -48,13 +48,8 @@ export function readCertificates(files: CallerFiles): ClientTls {
 function checkPair(files: CallerFiles, tls: ClientTls): void {
   if (tls.certificate === undefined || tls.key === undefined) return;
   const { certificate = "", key = "" } = files;
-  let isPair: boolean;
-  try {
-    isPair = new X509Certificate(tls.certificate).checkPrivateKey(createPrivateKey(tls.key));
-  } catch (error) {
-    throw usageError(`cannot use ${certificate} with ${key}: ${(error as Error).message}`);
-  }
-  if (!isPair)
+  const [own] = [...certificatesIn(tls.certificate, certificate)];
+  if (own?.checkPrivateKey(createPrivateKey(tls.key)) !== true)
     throw usageError(`${key} is not the private key of the certificate in ${certificate}`);
 }
 
