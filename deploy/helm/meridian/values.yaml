@@ -8,6 +8,10 @@ resources:
   requests:
     cpu: 500m
     memory: 512Mi
+# Name of the nodes' ServiceAccount, such as one that has a role for S3 during a restore.
+serviceAccount: ""
+# Flags of `meridian server` for a restore, such as [--restore, "s3://BUCKET/{region}"].
+restore: []
 sets: []
 fleet: ""
 # The backup agent. If the fleet file has `backup`, rendering writes the first four values and the

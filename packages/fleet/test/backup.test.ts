@@ -103,13 +103,12 @@ test("a fleet without a backup has no trace of an agent", () => {
   expect(JSON.stringify(files)).not.toMatch(/-backup|backup:|--follow/);
 });
 
-test("the unit may write only the backups, and waits for their mount", () => {
+test("the unit may write only the backups", () => {
   const unit = fileOf("systemd", "meridian-backup-eu.service", 'to: "/home/100%/b-{region}"');
-  expect(unit.match(/^(?:ReadWrite|RequiresMounts|Protect[HS]|State).*/gm)).toEqual([
-    'RequiresMountsFor="/home/100%%"',
+  expect(unit.match(/^(?:ReadWrite|Protect[HS]|State).*/gm)).toEqual([
     "ProtectSystem=strict",
     "ProtectHome=yes",
-    'ReadWritePaths="/home/100%%"',
+    'ReadWritePaths="-/home/100%%"',
     "ProtectHome=read-only",
   ]);
 });

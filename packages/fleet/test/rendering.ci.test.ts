@@ -52,6 +52,18 @@ test("the kubelet asks no metrics port that is closed or protected", () => {
   expect(textOf("kubernetes", guarded)).not.toContain("httpGet");
 });
 
+test("without a metrics port, every probe of readiness asks the node itself", () => {
+  expect(textOf("kubernetes")).toMatch(/readinessProbe:\s+exec:[^:]+:[^:]+ fleet ready /);
+  expect(textOf("compose")).toMatch(/healthcheck:\s+test:[^:]+- ready\n[^:]+- eu-2\n/);
+});
+
+test("a node's pod gets the files of a restore from a Secret that need not exist", () => {
+  const text = textOf("kubernetes");
+  expect(text).toMatch(/secretName: meridian-restore\s+defaultMode: 288\s+optional: true/);
+  expect(text).toMatch(/name: restore\s+mountPath: \/run\/meridian-restore\n/);
+  expect(text).toMatch(/name: AWS_CONFIG_FILE\s+value: \/run\/meridian-restore\/aws.conf\n/);
+});
+
 test("Compose publishes the ports and mounts the files", () => {
   const doors = "doors: { etcd: { listen: '0.0.0.0:2379' } }";
   const text = textOf("compose", doors, "tokens: { secrets: /etc/meridian/tokens.json }");

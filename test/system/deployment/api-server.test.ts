@@ -116,10 +116,10 @@ test("the chart's values change the backup, or are refused with a remedy", async
     writeFileSync(join(cwd, "fleet.yaml"), text);
     await meridianOk(["fleet", "render", "--to", name, "--format", "helm"], { cwd });
   }
-  const chart = (folder: string, backup: object): string => {
+  const chart = (folder: string, backup: object, more: object = {}): string => {
     const values = ["--values", `${folder}/helm/eu-west.yaml`, "--values", "-"];
     const words = ["template", "meridian", join(root, "deploy/helm/meridian"), ...values];
-    const input = JSON.stringify({ backup });
+    const input = JSON.stringify({ backup, ...more });
     return execFileSync(helm, words, { cwd, input, encoding: "utf8", stdio: "pipe" });
   };
   const own = { to: "/mnt/b/{region}", keep: "30d", claim: "nfs", serviceAccount: "backup" };
@@ -138,6 +138,11 @@ test("the chart's values change the backup, or are refused with a remedy", async
     expect(chart("with", { key })).toContain("- --unencrypted\n");
     expect(chart("with", { key })).not.toContain("- --key\n");
   }
+  const restoring = { restore: ["--restore", "s3://$b/{region}"], serviceAccount: "restore" };
+  const set = manifestsIn(chart("without", {}, restoring)).find((it) => it.kind === "StatefulSet");
+  expect(set?.spec?.template?.spec).toMatchObject({ serviceAccountName: "restore" });
+  const args = set?.spec?.template?.spec.containers[0]?.args.join(" ");
+  expect(args).toMatch(/--node \S+ --restore s3:\/\/\$\$b\/\{region\}$/);
   expect(chart("without", {})).not.toContain("Deployment");
   expect(() => chart("without", own)).toThrow("the fleet file has no `backup`");
 });

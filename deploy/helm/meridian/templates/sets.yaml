@@ -4,6 +4,17 @@
 {{- range $pod.containers }}
 {{- $_ := set . "image" $.Values.image }}
 {{- $_ := set . "resources" $.Values.resources }}
+{{- if $set.keepsData }}
+{{- $args := .args }}
+{{- range $.Values.restore }}
+{{- /* The kubelet substitutes variables after a single dollar sign. */}}
+{{- $args = append $args (replace "$" "$$" (toString .)) }}
+{{- end }}
+{{- $_ := set . "args" $args }}
+{{- end }}
+{{- end }}
+{{- with $.Values.serviceAccount }}
+{{- $_ := set $pod "serviceAccountName" . }}
 {{- end }}
 {{- range $pod.volumes }}
 {{- if .configMap }}

@@ -91,6 +91,13 @@ function serviceOf(fleet: Fleet, container: Container): object {
     ...confinement,
     depends_on: { [owner]: { condition: "service_completed_successfully" } },
     environment: allocatorEnvironment,
+    healthcheck: {
+      test: ["CMD", "meridian", "fleet", "ready", fleetPath, "--node", node.name],
+      interval: "30s",
+      timeout: "20s",
+      // A node that restores a backup does not respond.
+      start_period: "1h",
+    },
     labels: { "meridian.fleet-checksum": checksumOf(fleet) },
     restart: "unless-stopped",
     stop_grace_period: "30s",

@@ -32,6 +32,12 @@ export interface PodSet {
 /** Name of the ConfigMap that holds the fleet file. */
 export const configName: string = "meridian-fleet";
 /**
+ * Where a pod finds the key and the credentials for `--restore`. Their Secret exists only during a
+ * restore, so that a node cannot otherwise read or delete backups.
+ */
+const restorePath = "/run/meridian-restore";
+const restoreSecret = { secretName: "meridian-restore", defaultMode: 0o440, optional: true };
+/**
  * Number of startup probes: one hour at five-second intervals. A restoring node is unresponsive.
  */
 const startProbes = 720;
@@ -85,6 +91,7 @@ export function podSpec(set: PodSet, image: string): object {
     containers: [containerSpec(set, image)],
     volumes: [
       { name: "fleet", configMap: { name: configName } },
+      { name: "restore", secret: restoreSecret },
       ...inputs.map((input) => secretVolume(input)),
     ],
   };
@@ -138,6 +145,7 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
     env: [
       { name: "NODE", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
       ...Object.entries(allocatorEnvironment).map(([name, value]) => ({ name, value })),
+      { name: "AWS_CONFIG_FILE", value: `${restorePath}/aws.conf` },
     ],
     ports: ports.map(({ name, port }) => ({ name, containerPort: port })),
     ...probesOf(model),
@@ -145,6 +153,7 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
     securityContext: confinement,
     volumeMounts: [
       { name: "fleet", mountPath: dirname(fleetPath), readOnly: true },
+      { name: "restore", mountPath: restorePath, readOnly: true },
       ...(dataPath === undefined ? [] : [{ name: "data", mountPath: dataPath }]),
       ...inputs.map(secretMount),
     ],
@@ -153,8 +162,7 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
 
 /**
  * Builds the probes. A pod is not ready until its startup probe passes, so a rollout waits for it
- * to catch up. The kubelet has no certificate, so it can only check the TCP connection unless the
- * metrics port is open.
+ * to catch up. The kubelet has no certificate, so it runs a command unless the metrics port is open.
  */
 function probesOf({ config: { metrics } }: Container): object {
   // The kubelet does not expand $(NODE) in a probe when the value comes from a field.
@@ -162,7 +170,8 @@ function probesOf({ config: { metrics } }: Container): object {
   const timing = { periodSeconds: 5, timeoutSeconds: 20, failureThreshold: startProbes };
   const startupProbe = { exec: { command }, ...timing };
   if (metrics === undefined || metrics.certificates === "required") {
-    return { startupProbe, readinessProbe: { tcpSocket: { port: "grpc" } } };
+    const readinessProbe = { exec: { command }, periodSeconds: 10, timeoutSeconds: 20 };
+    return { startupProbe, readinessProbe };
   }
   const page = (path: string): object => ({
     httpGet: { path, port: "metrics" },

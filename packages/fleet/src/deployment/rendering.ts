@@ -12,7 +12,7 @@ import { scrapePlanOf } from "./monitoring/scrape.ts";
 import { rulesName, shippedBoards, shippedRules } from "./monitoring/shipped.ts";
 import { nodeDocument } from "./node-document.ts";
 import { labelsOf, type PodSet, podSetsOf, secretOf } from "./pod.ts";
-import { systemdDropIn, systemdUnit } from "./systemd.ts";
+import { retryUnit, systemdDropIn, systemdUnit } from "./systemd.ts";
 
 /** The formats that a fleet file can be rendered to. */
 export const renderings = [
@@ -60,6 +60,7 @@ export function rendered(
     case "systemd":
       return [
         { path: "systemd/meridian@.service", text: systemdUnit },
+        { path: "systemd/meridian-retry@.service", text: retryUnit },
         ...fleet.nodes.flatMap(({ name }) => {
           const text = systemdDropIn(fleet, name);
           const path = `systemd/meridian@${name}.service.d/fleet.conf`;

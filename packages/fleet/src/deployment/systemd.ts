@@ -3,6 +3,7 @@ import { allocatorEnvironment } from "@meridian/server/process";
 import { type Fleet, nodeConfig } from "./fleet.ts";
 import { filesOf, isWithin, listenersOf, storePortsOf } from "./footprint.ts";
 
+const stateDirectory = "/var/lib/meridian";
 const environment = Object.entries(allocatorEnvironment).map((pair) => pair.join("="));
 
 /** The sandbox of nodes and backup agents, as lines of the section `Service`. */
@@ -28,6 +29,9 @@ Wants=network-online.target
 After=network-online.target
 # Never give up: a node's address or disk may come late.
 StartLimitIntervalSec=0
+# Below the mount point of a late disk, the node would start empty.
+RequiresMountsFor=${stateDirectory}/%i
+OnFailure=meridian-retry@%i.service
 
 [Service]
 Type=notify
@@ -39,7 +43,7 @@ Environment=${environment.join(" ")}
 ExecStart=/usr/bin/env meridian server --config /etc/meridian/%i.yaml
 Restart=on-failure
 RestartSec=1
-# A start may restore a backup first.
+# A start ends when the node has caught up and has its vote. It may restore a backup first.
 TimeoutStartSec=infinity
 TimeoutStopSec=30
 LimitNOFILE=65536
@@ -50,13 +54,30 @@ ${hardening.join("\n")}
 WantedBy=multi-user.target
 `;
 
-/** Returns the drop-in that relaxes the unit's sandbox for one node, or undefined if unneeded. */
+/**
+ * The template unit that starts a node again after a mount has failed, which `Restart=` does not
+ * cover. Only that failure leaves the node inactive. Stopping the node also stops this unit.
+ */
+export const retryUnit: string = `[Unit]
+Description=Start Meridian node %i once its disk is mounted
+PartOf=meridian@%i.service
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecCondition=/bin/sh -c 'systemctl is-active meridian@%i.service | grep -qx inactive'
+ExecStartPre=/usr/bin/env sleep 5
+ExecStart=/usr/bin/env systemctl start meridian@%i.service
+Restart=on-failure
+`;
+
+/** Returns the drop-in with one node's mount and changes to the sandbox, if it needs any. */
 export function systemdDropIn(fleet: Fleet, name: string): string | undefined {
   const config = nodeConfig(fleet, name, `/etc/meridian/${name}.yaml`);
   const { data } = config;
   const paths = [...filesOf(config).map(({ path }) => path), ...(data === undefined ? [] : [data])];
   const lines: string[] = [];
-  if (data !== undefined && !isWithin(data, "/var/lib/meridian")) {
+  if (data !== undefined && !isWithin(data, stateDirectory)) {
     // The "+" prefix runs the command as root and outside the sandbox.
     const create = `+/usr/bin/install -d -o meridian -m 0700 ${argumentOf(data)}`;
     lines.push(`ExecStartPre=${create}`, `ReadWritePaths=${quoted(`-${data}`)}`);
@@ -66,7 +87,11 @@ export function systemdDropIn(fleet: Fleet, name: string): string | undefined {
   if (ports.some((port) => port > 0 && port < 1_024)) {
     lines.push("AmbientCapabilities=CAP_NET_BIND_SERVICE");
   }
-  return lines.length === 0 ? undefined : `[Service]\n${lines.join("\n")}\n`;
+  if (lines.length > 0) lines.unshift("[Service]");
+  if (data !== undefined && data !== `${stateDirectory}/${name}`) {
+    lines.unshift("[Unit]", `RequiresMountsFor=${quoted(data)}`);
+  }
+  return lines.length === 0 ? undefined : `${lines.join("\n")}\n`;
 }
 
 /** Returns the lines that override `hardening`, where it would hide one of these paths. */

@@ -12,24 +12,24 @@ export function agentUnit(agent: BackupAgent): string {
   const words = [...commandOf(agent), ...flagsOf(agent.plan)];
   // The unit does not create the directory, which would hide a missing mount.
   const writable = directory === undefined ? [] : [directory];
-  const mounts = writable.map((path) => `RequiresMountsFor=${quoted(path)}\n`);
+  const checks = writable.map((path) => `ExecStartPre=+${mountCheck(path)}\n`);
   const sandbox = [
     ...hardening,
-    ...writable.map((path) => `ReadWritePaths=${quoted(path)}`),
+    ...writable.map((path) => `ReadWritePaths=${quoted(`-${path}`)}`),
     ...relaxationsFor([...agent.files.map(({ path }) => path), ...writable]),
   ];
   return `[Unit]
 Description=Meridian backup agent of ${agent.region}
 Wants=network-online.target
-After=network-online.target
-${mounts.join("")}# Never give up: the nodes or the backup location may come late.
+After=network-online.target remote-fs.target
+# Never give up: the nodes or the backup location may come late.
 StartLimitIntervalSec=0
 
 [Service]
 Type=exec
 User=meridian
 ${environment.map((pair) => `Environment=${quoted(pair.join("="))}`).join("\n")}
-ExecStart=/usr/bin/env meridian ${words.map(argumentOf).join(" ")}
+${checks.join("")}ExecStart=/usr/bin/env meridian ${words.map(argumentOf).join(" ")}
 Restart=always
 RestartSec=5
 TimeoutStopSec=30
@@ -38,4 +38,18 @@ ${sandbox.join("\n")}
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+/**
+ * Returns a command that mounts a directory through a transient unit, and fails without it. With
+ * `RequiresMountsFor=` in the agent's own unit, systemd would not repeat a start after a failed
+ * mount, nor start the agent when a stopped mount returns.
+ */
+function mountCheck(directory: string): string {
+  const needs = [
+    `RequiresMountsFor=${JSON.stringify(directory)}`,
+    `AssertPathIsDirectory=${directory}`,
+  ];
+  const properties = needs.map((each) => `--property ${argumentOf(each)}`).join(" ");
+  return `/usr/bin/env systemd-run --quiet --collect --service-type=oneshot ${properties} true`;
 }
