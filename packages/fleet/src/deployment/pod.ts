@@ -162,7 +162,7 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
 
 /**
  * Builds the probes. A pod is not ready until its startup probe passes, so a rollout waits for it
- * to catch up. The kubelet has no certificate, so it runs a command unless the metrics port is open.
+ * to catch up. The kubelet has no certificate, so it runs a command if no metrics port is open.
  */
 function probesOf({ config: { metrics } }: Container): object {
   // The kubelet does not expand $(NODE) in a probe when the value comes from a field.

@@ -41,8 +41,8 @@ export async function openIssuerKeys(source: KeySource): Promise<IssuerKeys> {
 }
 
 /**
- * The keys at a URL. A key that the node lacks may be new, so it counts as unknown only once a fetch
- * has ended after a token named it.
+ * The keys at a URL. A key that the node lacks may be new, so it counts as unknown only once a
+ * fetch has ended after a token named it.
  */
 class RemoteKeys implements IssuerKeys {
   readonly #jose: typeof Jose;

@@ -31,7 +31,7 @@ const algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"].concat
   ["ES256", "ES384", "ES512"],
   ["EdDSA", "Ed25519"],
 );
-/** The values of `typ` that a bearer token may have. Others name another purpose: RFC 8725, 3.11. */
+/** The values of `typ` for a bearer token. Others name another purpose: RFC 8725, 3.11. */
 const bearerTypes = /^(?:application\/)?(?:jwt|at\+jwt|jose)$/i;
 /** The event of a logout token, which need not have a type. */
 const logoutEvent = "http://schemas.openid.net/event/backchannel-logout";
