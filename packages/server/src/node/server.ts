@@ -129,8 +129,7 @@ export async function startServer(
   disposers.defer(() => doors.close());
   const links = { security, connectionTo: channels.connectionTo, log, debugLog };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
-  const metrics = await openMetrics(config, measured);
-  disposers.defer(() => metrics.close());
+  disposers.adopt(await openMetrics(config, measured), (metrics) => metrics.close());
 
   tier.greet?.();
   disposers.defer(inStep(systemClock, readyPollMs, () => grpc.setServing(isServing())));
