@@ -35,7 +35,7 @@ test("systemd hears when the service is ready, that it lives, and when it stops"
   const heard = (): string => readFileSync(told, "utf8");
   const hears = (state: string) =>
     vi.waitFor(() => expect(heard()).toContain(`--pid=${process.pid} ${state}`), 20_000);
-  const isReady = vi.fn(() => Promise.resolve(false));
+  const isReady = vi.fn<() => Promise<boolean>>(() => Promise.resolve(false));
   const reported = notices.readyWhen(isReady);
   await hears("STATUS=");
   await vi.waitFor(() => expect(isReady.mock.calls.length).toBeGreaterThan(1), 20_000);

@@ -139,10 +139,9 @@ test("the chart's values change the backup, or are refused with a remedy", async
     expect(chart("with", { key })).not.toContain("- --key\n");
   }
   const restoring = { restore: ["--restore", "s3://$b/{region}"], serviceAccount: "restore" };
-  const set = manifestsIn(chart("without", {}, restoring)).find((it) => it.kind === "StatefulSet");
-  expect(set?.spec?.template?.spec).toMatchObject({ serviceAccountName: "restore" });
-  const args = set?.spec?.template?.spec.containers[0]?.args.join(" ");
-  expect(args).toMatch(/--node \S+ --restore s3:\/\/\$\$b\/\{region\}$/);
+  const sets = chart("without", {}, restoring);
+  expect(sets).toContain("serviceAccountName: restore\n");
+  expect(sets).toMatch(/- \$\(NODE\)\s+- --restore\s+- s3:\/\/\$\$b\/\{region\}\n/);
   expect(chart("without", {})).not.toContain("Deployment");
   expect(() => chart("without", own)).toThrow("the fleet file has no `backup`");
 });

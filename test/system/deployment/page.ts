@@ -37,7 +37,6 @@ export interface PodSpec {
     readonly secret?: {
       readonly secretName: string;
       readonly defaultMode: number;
-      readonly optional?: boolean;
       readonly items?: readonly { readonly key: string }[];
     };
   }[];

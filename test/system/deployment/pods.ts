@@ -80,9 +80,8 @@ function volumeOf({ name: pod, spec, text }: Pod, name: string, scratch: string)
   }
   const { secretName, defaultMode, items } = volume.secret;
   const [, files = ""] = new RegExp(`Secret ${secretName} with (.*)`).exec(text) ?? [];
-  if (files === "" && volume.secret.optional === true) return folder;
   const source = join(scratch, "operator", /certificates$/.exec(secretName)?.[0] ?? "");
-  for (const file of items?.map(({ key }) => key) ?? files.split(" ")) {
+  for (const file of items?.map(({ key }) => key) ?? files.split(" ").filter(Boolean)) {
     copyFileSync(join(source, file), join(folder, file));
     own(join(folder, file), defaultMode);
   }
