@@ -33,7 +33,18 @@ function debianPackages() {
 /** These often come from elsewhere than Debian. Size and time stand for the version. */
 function programsOnPath() {
   const folders = (process.env.PATH ?? "").split(delimiter);
-  const names = ["go", "java", "mvn", "python3", "etcd", "etcdctl", "consul", "helm", "grpcurl"];
+  const names = [
+    "go",
+    "java",
+    "mvn",
+    "python3",
+    "etcd",
+    "etcdctl",
+    "consul",
+    "helm",
+    "grpcurl",
+    "weed",
+  ];
   return names.map((name) => {
     const path = folders.map((folder) => join(folder, name)).find((one) => existsSync(one));
     if (path === undefined) return `no ${name}`;

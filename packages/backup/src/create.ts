@@ -9,11 +9,6 @@ import type { BackupStore } from "./store/store.ts";
 export interface CreateOptions extends RecordingOptions {
   /** Whether to keep recording changes after the snapshot, until `signal` aborts. */
   readonly follow: boolean;
-  /**
-   * With `follow`, the interval after which a new backup replaces the current one. By default,
-   * backups are not renewed.
-   */
-  readonly renewMs?: number;
   /** Called when a new backup has replaced the current one. */
   readonly onRenewed?: (manifest: Manifest) => void;
   /** Called when a renewal fails. The old backup continues, and the renewal is retried. */

@@ -8,7 +8,7 @@ export type {
   FinishedBackup,
   PartResult,
 } from "./agent/world.ts";
-export { deleteBackup } from "./archive/deletion.ts";
+export { deleteBackup, keptVersionsInWords } from "./archive/deletion.ts";
 export type { Lack, Manifest, NodeRecord, Surroundings } from "./archive/format.ts";
 export {
   beginsMs,
@@ -44,7 +44,7 @@ export { forkInWords, openForks, replacementInWords } from "./moments/forks.ts";
 export type { Fork } from "./moments/histories.ts";
 export { type Gap, gapCauses, type Moments, momentsOf } from "./moments/moments.ts";
 export { lastMomentOf, type Target } from "./moments/spans.ts";
-export { missedInWords, startOf, zoneStates } from "./moments/starts.ts";
+export { missedInWords, type Start, startOf, zoneStates } from "./moments/starts.ts";
 export { formerStores, type SavedZone, zonesOf } from "./moments/zones.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export {
@@ -62,6 +62,7 @@ export {
   type RestoringClient,
 } from "./restore.ts";
 export { readSurroundings, savedSurroundings, surrounds } from "./surroundings.ts";
+export { ArchivedError } from "./store/archived-error.ts";
 export { findLocations } from "./store/locations.ts";
 export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";

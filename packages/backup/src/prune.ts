@@ -7,6 +7,7 @@ import { lineOf, replaces } from "./moments/lineage.ts";
 import { momentsOf, spanAt } from "./moments/moments.ts";
 import { type Described, reachOf, type Span, type Target } from "./moments/spans.ts";
 import { zonesOf } from "./moments/zones.ts";
+import { ifArchived } from "./store/archived-error.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Retention rules. If both are set, a backup is pruned only when both allow it. */
@@ -34,7 +35,8 @@ export interface PrunePlan {
 
 /**
  * Chooses the backups to delete from one location, after verifying those that will be kept. A
- * damaged backup counts as incomplete, so an earlier one is kept in its place.
+ * damaged backup counts as incomplete, so an earlier one is kept in its place. An archived one
+ * cannot be verified, and counts as intact.
  */
 export async function planPrune(
   store: BackupStore,
@@ -59,7 +61,8 @@ export async function planPrune(
       const spared = forks.length > 0 ? [] : freeAndSpared(judged, rules).spared;
       return { going, damages: [...found.values()].flat(), forks, spared };
     }
-    for (const each of unread) found.set(each.id, await verifyBackup(store, each));
+    for (const each of unread)
+      found.set(each.id, await verifyBackup(store, each).catch(ifArchived([])));
   }
 }
 
@@ -71,7 +74,7 @@ export async function planPrune(
  * - what the rules would keep of a replaced history alone, since its successor may be a rehearsal;
  * - the last backup that shows a restore to be real;
  * - backups in progress;
- * - backups whose manifest is lost, because their path is unknown;
+ * - backups whose manifest is lost or archived, because their path is unknown;
  * - the last backup that records a cluster's highest incarnation, since a restore must start a
  *   higher one.
  */
@@ -140,7 +143,8 @@ function expendable(manifests: readonly Manifest[], rules: PruneRules): readonly
     .filter((each) => {
       const isOpen = (each.openUntilMs ?? 0) > nowMs;
       const isOld = endMs(each) <= lastMs && endMs(each) < endedBeforeMs;
-      return isOld && each !== last && !kept.has(each) && !isOpen && each.lost === undefined;
+      const isKnown = each.lost === undefined && each.isArchived !== true;
+      return isOld && each !== last && !kept.has(each) && !isOpen && isKnown;
     })
     .sort((a, b) => endMs(b) - endMs(a));
 }

@@ -5,7 +5,7 @@ import { zonesPath } from "@meridian/tree";
 import { Loss, MeridianError } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
 import type { Lack, Manifest, NodeRecord, Surroundings, Transaction } from "./archive/format.ts";
-import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
+import { BackupWriter, flushPeriodMs, type WriterOptions } from "./archive/writer.ts";
 import { joinedLacks, splitLacks } from "./lacks.ts";
 import type { BackupStore } from "./store/store.ts";
 
@@ -34,8 +34,6 @@ export interface RecordingOptions extends WriterOptions {
   readonly onProgress?: (manifest: Manifest) => void;
 }
 
-/** Flush interval, which bounds how much data a continuous backup can lose. */
-const flushPeriodMs = 2_000;
 /** The age that a node reports for a cluster of which it has not heard. */
 const unknownAgeMs = 2 ** 40;
 

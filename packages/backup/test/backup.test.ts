@@ -109,7 +109,7 @@ test("changes share files, and count without what was written after the descript
     {
       ...sealedStore(store, undefined),
       write: async (name, content) => {
-        isLost ||= name.endsWith("manifest.json") && String(content).includes('"untilMs": 7040');
+        isLost ||= name.endsWith("manifest.json") && String(content).includes('"untilMs":7040');
         if (!isLost || !name.endsWith("manifest.json")) await store.write(name, content);
       },
     },

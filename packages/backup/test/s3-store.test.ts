@@ -1,4 +1,4 @@
-/** Tests the S3 store against s3rver, and against loopback mocks for credentials and faults. */
+/** Tests the S3 store against loopback mocks. `test/system/buckets` has a real server. */
 import { createHash } from "node:crypto";
 import dns from "node:dns";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -7,7 +7,6 @@ import type { AddressInfo } from "node:net";
 import { syncBuiltinESMExports } from "node:module";
 import os, { tmpdir } from "node:os";
 import { join } from "node:path";
-import S3rver from "s3rver";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { findLocations, openStore } from "../src/index.ts";
 
@@ -17,7 +16,7 @@ const content = Buffer.from("content");
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "meridian-s3-"));
   for (const name of Object.keys(process.env)) {
-    if (name.startsWith("AWS_")) vi.stubEnv(name, undefined);
+    if (/^AWS_|_proxy$/i.test(name)) vi.stubEnv(name, undefined);
   }
   // Keep the SDK from contacting other hosts or reading this machine's files.
   stub({
@@ -36,7 +35,7 @@ function stub(variables: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
 }
 
-const withKeys = () => stub({ AWS_ACCESS_KEY_ID: "S3RVER", AWS_SECRET_ACCESS_KEY: "S3RVER" });
+const withKeys = () => stub({ AWS_ACCESS_KEY_ID: "KEY", AWS_SECRET_ACCESS_KEY: "secret" });
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => void;
 
@@ -61,44 +60,106 @@ const error = (status: number, code: string): Answer => {
     response.writeHead(status).end(`<Error><Code>${code}</Code><Message>why</Message></Error>`);
   };
 };
+const keyOf = ({ headers }: IncomingMessage) =>
+  /Credential=(\w+)/.exec(headers.authorization!)?.[1];
+
+/** Lets every name lead to the mocks. */
+function resolveToLoopback(): void {
+  const { lookup } = dns;
+  const toMock = vi.spyOn(dns, "lookup");
+  toMock.mockImplementation((_, ...rest) => lookup("127.0.0.1", ...rest));
+  onTestFinished(() => toMock.mockRestore());
+}
+
 const inAnHour = (): string => new Date(Date.now() + 3_600_000).toISOString();
 
-test("locations are found in the folders of a bucket, and among buckets", async () => {
-  const configureBuckets = ["copies", "of-global", "of-eu"].map((name) => ({ name, configs: [] }));
-  const options = { address: "127.0.0.1", port: 0, silent: true, directory };
-  const server = new S3rver({ ...options, configureBuckets });
+/** A listing with these folders. Its token is the same on every page. */
+function folders(names: readonly string[], isCut = false): Answer {
+  return (response, { url }) => {
+    const prefix = new URLSearchParams(url?.split("?")[1]).get("prefix");
+    const entries = names.map(
+      (it) => `<CommonPrefixes><Prefix>${prefix}${it}/</Prefix></CommonPrefixes>`,
+    );
+    const token = "<NextContinuationToken>1</NextContinuationToken>";
+    const next = `<IsTruncated>${isCut}</IsTruncated>${token}`;
+    response.end(`<ListBucketResult>${entries.join("")}${next}</ListBucketResult>`);
+  };
+}
+
+const ofBackups = folders(["2030-01-31T12-00-00-000Z"]);
+
+test("locations are found by their folders, with one page of another program's", async () => {
+  const top = [folders(["eu"], true), folders(["logs", "us"])];
+  const requests = await s3(...top, ofBackups, folders([]), folders(["2027"], true), ofBackups);
   withKeys();
-  stub({ AWS_ENDPOINT_URL: `http://127.0.0.1:${(await server.run()).port}` });
-  onTestFinished(() => server.close());
-  for (const place of ["copies/prod/eu", "copies/prod/us", "of-global", "of-eu"])
-    await (
-      await openStore(`s3://${place}`)
-    ).write("2030-01-31T12-00-00-000Z/manifest.json", content);
   expect(await findLocations("s3://copies/prod/{region}", [])).toEqual(["eu", "us"]);
+  expect(requests.map(({ url }) => url?.includes("delimiter=%2F"))).toEqual(Array(6).fill(true));
+});
+
+test("locations are found among buckets", async () => {
+  await s3(ofBackups, ofBackups, error(404, "NoSuchBucket"));
+  withKeys();
   expect(await findLocations("s3://of-{region}", ["eu", "us"])).toEqual(["eu", "global"]);
 });
 
-test("an S3-compatible server keeps files, also through its restart", async () => {
-  const start = async (port: number) => {
-    const options = { address: "127.0.0.1", port, silent: true, directory };
-    const server = new S3rver({ ...options, configureBuckets: [{ name: "copies", configs: [] }] });
-    return { server, port: (await server.run()).port };
-  };
-  const first = await start(0);
+test("a key that may not list the folder above tries the clusters that the caller names", async () => {
+  await s3(error(403, "AccessDenied"), ofBackups);
   withKeys();
-  stub({ AWS_ENDPOINT_URL: `http://127.0.0.1:${first.port}` });
-  const store = await openStore("s3://copies/prod");
-  await store.write("a b/<1>&", content);
-  await first.server.close();
-  const writing = store.write("c", content);
-  const second = await start(first.port);
-  await writing;
-  expect(await store.list()).toEqual(["a b/<1>&", "c"]);
-  await store.delete("c");
-  expect([await store.read("a b/<1>&"), await store.read("c")]).toEqual([content, undefined]);
-  await expect((await openStore("s3://none")).read("c")).rejects.toThrow("404 NoSuchBucket");
-  await second.server.close();
-  await expect((await openStore("s3://copies")).list()).rejects.toThrow("is not responding");
+  const onUnlisted = () => Promise.resolve(["eu"]);
+  expect(await findLocations("s3://copies/{region}", ["us"], { onUnlisted })).toEqual(["eu", "us"]);
+});
+
+test("a missing file is no failure, but a missing bucket is", async () => {
+  await s3(error(404, "NoSuchKey"), error(404, "NoSuchBucket"));
+  withKeys();
+  const store = await openStore("s3://copies");
+  expect(await store.read("a")).toBeUndefined();
+  await expect(store.read("a")).rejects.toThrow("404 NoSuchBucket");
+});
+
+test("an archived file is named, with the time of its last write", async () => {
+  const dated: Answer = (response) =>
+    void response.writeHead(200, { "last-modified": new Date(5_000).toUTCString() }).end();
+  await s3(error(403, "InvalidObjectState"), dated);
+  withKeys();
+  await expect((await openStore("s3://copies")).read("a")).rejects.toMatchObject({
+    message: expect.stringContaining("s3://copies/a is archived"),
+    writtenMs: 5_000,
+  });
+});
+
+test.for([
+  [400, "ExpiredToken"],
+  [403, "InvalidAccessKeyId"],
+  [403, "SignatureDoesNotMatch"],
+] as const)("after %i %s, a write goes on with the profile's new key", async ([status, code]) => {
+  const requests = await s3(ok, error(status, code), ok, error(403, "AccessDenied"));
+  const give = (key: string): void => {
+    const keys = `aws_access_key_id = ${key}\naws_secret_access_key = secret`;
+    writeFileSync(join(directory, "config"), `[default]\n${keys}\n`);
+  };
+  give("A");
+  const store = await openStore("s3://copies");
+  await store.write("a", content);
+  give("B");
+  await store.write("a", content);
+  await expect(store.write("a", content)).rejects.toThrow("403 AccessDenied");
+  expect(requests.map(keyOf)).toEqual(["A", "A", "B", "B", "B"]);
+});
+
+test.for([
+  ["http://PROXY", "", "http://store.test/"],
+  ["PROXY", "other.test", "http://store.test/"],
+  ["http://PROXY", "other.test, test", "/"],
+] as const)("with HTTP_PROXY=%s and NO_PROXY=%s, a write asks for %s", async ([via, not, url]) => {
+  const requests = await mock("MOCK_URL", ok);
+  const { host, port } = new URL(String(process.env["MOCK_URL"]));
+  resolveToLoopback();
+  withKeys();
+  stub({ HTTP_PROXY: via.replace("PROXY", host), NO_PROXY: not });
+  stub({ AWS_ENDPOINT_URL: `http://store.test:${port}` });
+  await (await openStore("s3://copies")).write("a", content);
+  expect(requests[0]?.url?.replace(`:${port}`, "").split("copies")[0]).toBe(url);
 });
 
 test("a write goes to the endpoint for S3, with session token, region and checksum", async () => {
@@ -131,11 +192,8 @@ test.for([
   ["endpoint_url = URL\ns3 =\n  addressing_style = virtual", "copies.store.test/a"],
 ] as const)("a profile with %j addresses %s", async ([lines, place]) => {
   const requests = await mock("MOCK_URL", ok);
-  // The SDK always uses a path with an IP address. Every name leads to the mock.
-  const { lookup } = dns;
-  const toMock = vi.spyOn(dns, "lookup");
-  toMock.mockImplementation((_, ...rest) => lookup("127.0.0.1", ...rest));
-  onTestFinished(() => toMock.mockRestore());
+  // The SDK always uses a path with an IP address.
+  resolveToLoopback();
   const url = String(process.env["MOCK_URL"]).replace("127.0.0.1", "store.test");
   writeFileSync(join(directory, "config"), `[default]\n${lines.replace("URL", url)}\n`);
   withKeys();
@@ -174,8 +232,7 @@ test("the keys of a container's role are renewed before they expire", async () =
   vi.useFakeTimers({ toFake: ["Date"], now: soon });
   onTestFinished(() => void vi.useRealTimers());
   await store.write("b", content);
-  const used = requests.map(({ headers }) => /Credential=(\w+)/.exec(headers.authorization!)?.[1]);
-  expect(used).toEqual(["A", "B"]);
+  expect(requests.map(keyOf)).toEqual(["A", "B"]);
 });
 
 test("missing credentials and refusals are told in words, without retries", async () => {

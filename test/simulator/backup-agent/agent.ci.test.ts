@@ -122,6 +122,23 @@ test("a new snapshot that does not fit is deleted, and the running backup goes o
   expect(treeOf().backups[0]?.report.fault).toMatch(/cannot take a new snapshot.* is full/);
 });
 
+test.for([
+  [20_000, 1],
+  [100_000, 2],
+] as const)("a location that refuses for %i ms costs %i snapshots", async ([forMs, count]) => {
+  const { start, run, diskOf, nowMs, shown } = await agentStage();
+  const begun = new Set<string>();
+  const untilMs = nowMs() + forMs;
+  diskOf(a).fault = (operation, name) => {
+    if (operation !== "write" || !name.endsWith(".gz")) return undefined;
+    begun.add(name.split("/")[0]!);
+    return nowMs() < untilMs ? "EAGAIN" : undefined;
+  };
+  start({ ...ofA, reportMs: 5_000 });
+  await run(forMs + 30_000);
+  expect([begun.size, shown()?.state]).toEqual([count, "current"]);
+});
+
 test("a zone that arrives while the location is absent is saved soon after", async () => {
   const { start, run, done, client, diskOf, treeOf, nowMs } = await agentStage();
   const stateOfZone = () =>

@@ -3,10 +3,15 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import S3rver from "s3rver";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
+import {
+  hasSeaweedFs,
+  profileFor,
+  seaweedFsInstallation,
+  startSeaweedFs,
+} from "../buckets/seaweedfs.ts";
 import { until } from "../support/condition.ts";
 import { meridianOk, root } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
@@ -29,6 +34,7 @@ test("an agent's pod saves a zone with a residency, encrypted, in a bucket", asy
   const canSwitch = spawnSync("setpriv", ["--reuid=10001", "true"]).status === 0;
   context.skip(!permitsNetworks() || !canSwitch, "namespaces and other users are not permitted");
   context.skip((statSync(root).mode & 0o005) !== 0o005, "other users may not read this checkout");
+  context.skip(!hasSeaweedFs, `needs SeaweedFS: ${seaweedFsInstallation}`);
   await using scratch = new Scratch("agent-pod");
   const cwd = join(scratch.path, "operator");
   mkdirSync(cwd);
@@ -39,7 +45,8 @@ test("an agent's pod saves a zone with a residency, encrypted, in a bucket", asy
   };
   const type = (line: string) => meridianOk(line.split(" "), { cwd, environment });
   const port = await claimPorts("servers");
-  const url = await startBucket(cwd, port + 1);
+  const { url } = await startSeaweedFs(scratch, "shop-backups-eu-west");
+  writeFileSync(join(cwd, "aws.conf"), profileFor(url));
 
   const fleet = {
     platform: "shop",
@@ -93,16 +100,3 @@ test("an agent's pod saves a zone with a residency, encrypted, in a bucket", asy
   await type(`${restore} --key backup.key`);
   expect(await type("get /patients/1")).toBe("open");
 });
-
-/** Serves the page's bucket until the test ends, writes its `aws.conf`, and returns its URL. */
-async function startBucket(folder: string, port: number): Promise<string> {
-  const configureBuckets = [{ name: "shop-backups-eu-west", configs: [] }];
-  const directory = join(folder, "s3");
-  const s3 = new S3rver({ address: "127.0.0.1", port, silent: true, directory, configureBuckets });
-  await s3.run();
-  onTestFinished(() => s3.close());
-  const keys = "aws_access_key_id = S3RVER\naws_secret_access_key = S3RVER\nregion = eu-west-1";
-  const url = `http://127.0.0.1:${port}`;
-  writeFileSync(join(folder, "aws.conf"), `[default]\n${keys}\nendpoint_url = ${url}\n`);
-  return url;
-}

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { durationText } from "@meridian/input";
 import { randomName } from "../archive/writer.ts";
+import { ArchivedError } from "../store/archived-error.ts";
 import { SealedError } from "../store/sealed-store.ts";
 import type { BackupStore } from "../store/store.ts";
 import { LocationError } from "./location-error.ts";
@@ -97,6 +98,8 @@ export class Claim {
     const text = await this.#store.read(this.#file).then(
       (content) => content?.toString(),
       (error: Error) => {
+        // No agent has renewed this claim for days.
+        if (error instanceof ArchivedError) return released;
         // After a change of the key, the new agent takes over, and the old one stays out.
         if (!(error.cause instanceof SealedError)) throw error;
         this.isAnothers = true;

@@ -29,7 +29,7 @@ export function mountedStore(store: BackupStore, deviceOf: DeviceOf = deviceOnDi
     location: store.location,
     write: (...file) => checked(() => store.write(...file)),
     read: (name) => checked(() => store.read(name)),
-    delete: (name) => checked(() => store.delete(name)),
+    delete: (...file) => checked(() => store.delete(...file)),
     list: () => checked(() => store.list()),
   };
 }

@@ -1,5 +1,5 @@
 import type { Meridian } from "@meridian/client";
-import { deleteBackup } from "../archive/deletion.ts";
+import { deleteBackup, keptVersionsInWords } from "../archive/deletion.ts";
 import type { Manifest } from "../archive/format.ts";
 import { storedBackups } from "../archive/reader.ts";
 import { completed } from "../earlier/completion.ts";
@@ -75,8 +75,9 @@ export class Retention {
     const manifests = await this.#complete(store, stored);
     const { going, damages, forks } = await planPrune(store, manifests, rules);
     for (const manifest of going) {
-      await deleteBackup(store, manifest);
+      const keepsVersions = await deleteBackup(store, manifest);
       this.#note(`deleted ${manifest.id}, which is older than --keep`);
+      if (keepsVersions) this.#note(keptVersionsInWords(store.location));
     }
     if (forks[0] !== undefined) {
       this.#faults.raise("retention", `keeping all backups: ${forkInWords(forks[0])}`);

@@ -1,4 +1,5 @@
 import { durationText } from "@meridian/input";
+import { ArchivedError } from "../store/archived-error.ts";
 import type { BackupStore } from "../store/store.ts";
 import type { Faults } from "./faults.ts";
 import { locationError } from "./location-error.ts";
@@ -8,8 +9,8 @@ import type { BackupWorld } from "./world.ts";
 const slowMs = 60_000;
 
 /**
- * Wraps a store so that each failure is a `LocationError`, and an operation that hangs is a fault.
- * Such an operation is not given up, because it could still overwrite the result of its retry.
+ * Wraps a store so that each of its failures is a `LocationError`, and an operation that hangs is a
+ * fault. Such an operation is not given up, because it could overwrite the result of its retry.
  */
 export function watchedStore(
   { runtime }: BackupWorld,
@@ -28,7 +29,7 @@ export function watchedStore(
     try {
       return await operation();
     } catch (error) {
-      throw locationError(location, error);
+      throw error instanceof ArchivedError ? error : locationError(location, error);
     } finally {
       cancel();
       if (isSlow) hanging -= 1;
@@ -39,7 +40,7 @@ export function watchedStore(
     location,
     write: (...file) => watched(() => store.write(...file)),
     read: (name) => watched(() => store.read(name)),
-    delete: (name) => watched(() => store.delete(name)),
+    delete: (...file) => watched(() => store.delete(...file)),
     list: () => watched(() => store.list()),
   };
 }

@@ -8,13 +8,13 @@ const openMax = 32;
  * Deletes a backup. The manifest is marked as deleted first and removed last, so after an
  * interruption the remaining files are not listed as a backup and `prunable` still selects them for
  * deletion. A full location has no space for the mark. There, an interruption leaves a damaged
- * backup, which the next prune deletes.
+ * backup, which the next prune deletes. Returns whether the location keeps the files' versions.
  */
-export async function deleteBackup(store: BackupStore, manifest: Manifest): Promise<void> {
+export async function deleteBackup(store: BackupStore, manifest: Manifest): Promise<boolean> {
   const { id } = manifest;
   const description = `${id}/manifest.json`;
   const files = (await store.list()).filter((name) => isPartOf(id, name));
-  if (files.length === 0) return;
+  if (files.length === 0) return false;
   const gone: Manifest = { ...manifest, isWhole: false, segments: [], isDeleted: true };
   const mark = Buffer.from(`${JSON.stringify(gone, undefined, 2)}\n`);
   await store.write(description, mark).catch((error: unknown) => {
@@ -24,7 +24,15 @@ export async function deleteBackup(store: BackupStore, manifest: Manifest): Prom
   for (let from = 0; from < others.length; from += openMax) {
     await Promise.all(others.slice(from, from + openMax).map((name) => store.delete(name)));
   }
-  await store.delete(description);
+  let keepsVersions = false;
+  await store.delete(description, () => (keepsVersions = true));
+  return keepsVersions;
+}
+
+/** Says why a deletion in a versioned bucket has freed no space. */
+export function keptVersionsInWords(location: string): string {
+  const remedy = "a lifecycle rule must expire them, once any Object Lock has ended";
+  return `${location} keeps old versions, so no space was freed: ${remedy}`;
 }
 
 /** Whether a write failed for lack of space: on a disk, under a quota, or in a bucket. */

@@ -197,8 +197,18 @@ export interface Manifest {
   readonly openUntilMs?: number;
   /** Set once deletion has begun. The backup can no longer be restored. */
   readonly isDeleted?: true;
+  /** Set if a file that describes the backup is archived. Only its id and its times are known. */
+  readonly isArchived?: true;
   /** Set if the stored manifest was lost and this one was rebuilt from the segments. */
   readonly lost?: "missing" | "damaged";
+}
+
+/** What is known of a backup whose description is archived, and was last written at `untilMs`. */
+export function archivedManifest(id: string, untilMs: number): Manifest {
+  const time = id.replace(/(T\d\d)-(\d\d)-(\d\d)-(\d{3}Z).*/, "$1:$2:$3.$4");
+  const startedMs = (time === id ? 0 : Date.parse(time)) || 0;
+  const times = { startedMs, untilMs: Math.max(startedMs, untilMs) };
+  return { format: 1, id, path: "/", ...times, isWhole: false, segments: [], isArchived: true };
 }
 
 /**

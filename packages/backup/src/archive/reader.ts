@@ -1,9 +1,11 @@
 import { globalCluster, parseJson } from "@meridian/tree";
 import { Restores } from "../restores.ts";
+import { ArchivedError } from "../store/archived-error.ts";
 import { SealedError } from "../store/sealed-store.ts";
 import { type BackupStore, isOwnFolder } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
 import {
+  archivedManifest,
   copyName,
   copyNumber,
   type Manifest,
@@ -34,7 +36,7 @@ export type Moment = number | string;
 
 /**
  * Lists the backups in a store, oldest first. Unreadable manifests are rebuilt from the segments.
- * Partially deleted backups are omitted.
+ * Partially deleted backups are omitted, and an archived one has `isArchived`.
  */
 export async function listBackups(store: BackupStore): Promise<readonly Manifest[]> {
   return (await storedBackups(store)).filter(({ isDeleted }) => isDeleted !== true);
@@ -51,7 +53,10 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   }
   const found: Manifest[] = [];
   for (const [id, names] of files) {
-    const manifest = await manifestIn(store, id, names);
+    const manifest = await manifestIn(store, id, names).catch((error: unknown) => {
+      if (!(error instanceof ArchivedError)) throw error;
+      return archivedManifest(id, error.writtenMs);
+    });
     if (manifest !== undefined) found.push(manifest);
   }
   const restores = new Restores(paths);
@@ -120,12 +125,15 @@ export interface Replayed {
  * Yields a backup's transactions up to `moment`, one segment at a time. A corrupt segment is
  * reported, and its intact prefix is used.
  * @throws {Error} if `moment` is a transaction that the backup does not contain.
+ * @throws {ArchivedError} if a file is archived.
  */
 export async function* replay(
   store: BackupStore,
   manifest: Manifest,
   moment: Moment,
 ): AsyncGenerator<Replayed, undefined> {
+  if (manifest.isArchived)
+    throw new ArchivedError(`${store.location}/${manifest.id}`, manifest.untilMs);
   for (const segment of manifest.segments) {
     const { sha256 } = segment;
     const isLater = typeof moment === "number" && segment.fromMs > moment;

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Inventory, Position } from "@meridian/client";
 import { Survey } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
+import { isFull } from "./deletion.ts";
 import {
   copyName,
   digestOf,
@@ -20,6 +21,12 @@ import { SegmentPacker } from "./segment-packer.ts";
 const segmentBytesMax = 8 * 1024 * 1024;
 /** Size limit for appending to a change segment. Appending keeps the number of files low. */
 const changesBytesMax = 1024 * 1024;
+/** About what one segment adds to each later write of the manifest. */
+const entryBytes = 200;
+/** Flush interval, which bounds how much data a continuous backup can lose. */
+export const flushPeriodMs = 2_000;
+/** How long one write of a snapshot is repeated. The node holds the snapshot for that time. */
+const snapshotRetryMsMax = 60_000;
 /** A backup is considered abandoned after this long without a manifest update. */
 const openMs = 300_000;
 /** Default interval between updates of the manifest while nothing changes. */
@@ -38,11 +45,22 @@ export interface WriterOptions extends Pick<
   readonly random?: (() => number) | undefined;
   /** Interval at which the manifest's coverage advances while nothing changes. */
   readonly idleMs?: number | undefined;
+  /** For a continuous backup, the interval after which a new one replaces it. By default, never. */
+  readonly renewMs?: number | undefined;
   /**
-   * Called when a write fails after the snapshot. The write is repeated once the result resolves.
-   * Meanwhile the changes wait on the servers. By default, the backup fails.
+   * Called when a write fails. The write is repeated once the result resolves. Meanwhile the
+   * changes wait on the servers. By default the backup fails, as does a snapshot that has waited
+   * too long or does not fit.
    */
   readonly beforeRetry?: ((error: unknown) => Promise<void>) | undefined;
+}
+
+/** A segment that the next flush writes again, with more changes. */
+interface OpenSegment {
+  readonly segment: Segment;
+  readonly content: Buffer;
+  /** The size of all its writes so far. */
+  readonly writtenBytes: number;
 }
 
 /**
@@ -69,7 +87,7 @@ export class BackupWriter {
   /** What the backup covers once the pending transactions are written. */
   #coverage: Pick<Manifest, "coveredMs" | "savedIndexes"> = {};
   /** The last segment, if it can still be appended to. */
-  #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
+  #open: OpenSegment | undefined;
   /** The number of the last segment that was begun. */
   #segmentNumber = 0;
   /** The number of the copy that is written with the manifest, or 0 if it needs none. */
@@ -188,9 +206,9 @@ export class BackupWriter {
    * changes.
    */
   async endSnapshot(stores?: Manifest["stores"]): Promise<void> {
-    await this.flush();
+    const change = await this.#writeSegment();
     this.#packer.release();
-    await this.#describe({ isWhole: true, ...(stores && { stores }) });
+    await this.#describe({ ...change, isWhole: true, ...(stores && { stores }) });
     if (this.#manifest.path !== "/") this.#lastChanges = new LastChanges(this.#manifest);
   }
 
@@ -199,10 +217,26 @@ export class BackupWriter {
    * segment cannot be written, so that no later manifest claims them.
    */
   async flush(): Promise<void> {
+    const change = await this.#writeSegment();
+    if (change === undefined) return this.#showLife();
+    await this.#describe(change);
+    // Only a later bookmark covers the last of these transactions.
+    this.#dueMs = 0;
+  }
+
+  /** Flushes pending transactions and marks the backup as finished. */
+  async finish(endedBy?: string): Promise<void> {
+    await this.flush();
+    if (this.#manifest.openUntilMs === undefined) return;
+    await this.#describe({ openUntilMs: this.#nowMs(), ...(endedBy && { endedBy }) });
+  }
+
+  /** Writes the pending transactions, if there are any, and returns the manifest's change. */
+  async #writeSegment(): Promise<Partial<Manifest> | undefined> {
     const transactions = this.#waiting;
     const [first] = transactions;
     const last = transactions.at(-1);
-    if (first === undefined || last === undefined) return this.#showLife();
+    if (first === undefined || last === undefined) return undefined;
     // Segments without a manifest would pass for a backup whose manifest was lost.
     if (this.#manifest.openUntilMs === undefined) await this.#describe({});
     const { segments, isWhole, id } = this.#manifest;
@@ -213,31 +247,37 @@ export class BackupWriter {
     // After the snapshot, a backup runs for days and mostly writes little.
     if (isWhole) this.#packer.release();
     const content = before === undefined ? packed : Buffer.concat([before.content, packed]);
+    const earlier = before ?? {
+      segment: { transactions: 0, fromMs: first.timeMs },
+      writtenBytes: 0,
+    };
     const segment: Segment = {
       name: `${String(this.#segmentNumber).padStart(6, "0")}.jsonl.gz`,
       sha256: digestOf(content),
       bytes: content.byteLength,
       kind: isWhole ? "changes" : "snapshot",
-      transactions: (before?.segment.transactions ?? 0) + transactions.length,
-      fromMs: earliestOf(transactions, before?.segment.fromMs ?? first.timeMs),
+      transactions: earlier.segment.transactions + transactions.length,
+      fromMs: earliestOf(transactions, earlier.segment.fromMs),
       toMs: last.timeMs,
     };
-    let isOpen = isWhole && content.byteLength < changesBytesMax;
+    const open = { segment, content, writtenBytes: earlier.writtenBytes + content.byteLength };
+    let isOpen = this.#isWorthAppending(open);
     await this.#write(`${id}/${segment.name}`, content, () => (isOpen = false));
     this.#waiting = [];
     this.#waitingBytes = 0;
-    if (isOpen) this.#open = { segment, content };
+    if (isOpen) this.#open = open;
     const others = before === undefined ? segments : segments.slice(0, -1);
-    await this.#describe({ segments: [...others, segment], untilMs: last.timeMs });
-    // Only a later bookmark covers the last of these transactions.
-    this.#dueMs = 0;
+    return { segments: [...others, segment], untilMs: last.timeMs };
   }
 
-  /** Flushes pending transactions and marks the backup as finished. */
-  async finish(endedBy?: string): Promise<void> {
-    await this.flush();
-    if (this.#manifest.openUntilMs === undefined) return;
-    await this.#describe({ openUntilMs: this.#nowMs(), ...(endedBy && { endedBy }) });
+  /**
+   * An append writes the whole segment again, while a new segment lengthens every later manifest.
+   * The sum of both is lowest if a segment is closed once it has cost as much as its entry will.
+   */
+  #isWorthAppending({ segment, content, writtenBytes }: OpenSegment): boolean {
+    const flushes = (this.#options.renewMs ?? Infinity) / flushPeriodMs;
+    const hasRoom = segment.kind === "changes" && content.byteLength < changesBytesMax;
+    return hasRoom && writtenBytes < entryBytes * flushes;
   }
 
   #nowMs(): number {
@@ -259,7 +299,7 @@ export class BackupWriter {
     const changes = this.#lastChanges && { changedMs: this.#lastChanges.times };
     const coverage = this.#waiting.length === 0 && { ...this.#coverage, layout, ...changes };
     const manifest = { ...this.#manifest, openUntilMs: nowMs + openMs, ...coverage, ...change };
-    const text = `${JSON.stringify(manifest, undefined, 2)}\n`;
+    const text = `${JSON.stringify(manifest)}\n`;
     // A snapshot is whole only once its manifest says so. Until then a failure discards it.
     this.#manifest = { ...manifest, isWhole: this.#manifest.isWhole };
     await this.#writeManifest(manifest.id, Buffer.from(text));
@@ -276,11 +316,13 @@ export class BackupWriter {
 
   async #write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void> {
     const { beforeRetry } = this.#options;
+    const untilMs = this.#nowMs() + snapshotRetryMsMax;
     for (;;) {
       try {
         return await this.#store.write(name, content, onAbandoned);
       } catch (error) {
-        if (beforeRetry === undefined || !this.#manifest.isWhole) throw error;
+        const mayWait = this.#manifest.isWhole || (!isFull(error) && this.#nowMs() < untilMs);
+        if (beforeRetry === undefined || !mayWait) throw error;
         await beforeRetry(error);
       }
     }

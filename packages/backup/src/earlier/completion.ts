@@ -1,8 +1,10 @@
 import { comparePaths, globalCluster, mayHold, zonesPath } from "@meridian/tree";
-import type { Lack, Layout, Manifest } from "../archive/format.ts";
+import { archivedManifest, type Lack, type Layout, type Manifest } from "../archive/format.ts";
 import { replay, stateAt } from "../archive/reader.ts";
 import { tableOf } from "../lacks.ts";
+import { reachOf } from "../moments/spans.ts";
 import { Survey } from "../moments/survey.ts";
+import { ArchivedError } from "../store/archived-error.ts";
 import type { BackupStore } from "../store/store.ts";
 
 /**
@@ -11,9 +13,14 @@ import type { BackupStore } from "../store/store.ts";
  */
 export async function completed(store: BackupStore, manifest: Manifest): Promise<Manifest> {
   if (manifest.layout !== undefined && manifest.lacks !== undefined) return manifest;
-  const lacks = manifest.lacks ?? (await lacksOf(store, manifest));
-  const layout = manifest.layout ?? (await layoutOf(store, manifest));
-  return { ...manifest, layout, ...(lacks.length > 0 && { lacks }) };
+  try {
+    const lacks = manifest.lacks ?? (await lacksOf(store, manifest));
+    const layout = manifest.layout ?? (await layoutOf(store, manifest));
+    return { ...manifest, layout, ...(lacks.length > 0 && { lacks }) };
+  } catch (error) {
+    if (!(error instanceof ArchivedError)) throw error;
+    return archivedManifest(manifest.id, reachOf(manifest));
+  }
 }
 
 /**

@@ -1,5 +1,5 @@
 import { OperatorError } from "@meridian/input";
-import { isWithin, parentOf } from "@meridian/tree";
+import { isWithin, parentOf, shell } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
 import {
   beginsMs,
@@ -9,6 +9,7 @@ import {
   timeOfTransaction,
 } from "../archive/reader.ts";
 import { completed } from "../earlier/completion.ts";
+import { ArchivedError, ifArchived } from "../store/archived-error.ts";
 import type { BackupStore } from "../store/store.ts";
 import { forkInWords } from "./forks.ts";
 import { incarnationOf, replaces } from "./lineage.ts";
@@ -64,6 +65,7 @@ export async function readBackups(stores: readonly BackupStore[]): Promise<reado
  * target, it returns the latest one that should, so that the caller can name what is wrong with
  * it. Returns undefined if no backup that should have the target is old enough.
  * @throws {OperatorError} INCOMPLETE if the backups have two histories of that moment.
+ * @throws {ArchivedError} if an archived backup may have a later state.
  */
 export async function chooseBackup(
   backups: readonly Backup[],
@@ -77,6 +79,8 @@ export async function chooseBackup(
   const fork = forkAt(forks, timeMs);
   if (fork !== undefined) throw new OperatorError("INCOMPLETE", forkInWords(fork));
   const span = spanAt(spans, timeMs);
+  const hasLeft = span?.leftMs !== undefined && span.leftMs <= timeMs;
+  if (!hasLeft) refuseArchived(backups, span, timeMs);
   if (span === undefined) {
     const fitting = backups.filter(({ manifest }) =>
       "path" in target ? staysOf(manifest, target).length > 0 : manifest.path === "/",
@@ -85,13 +89,26 @@ export async function chooseBackup(
   }
   const atMs = Math.min(span.untilMs, timeMs);
   const moment = typeof asked === "number" ? Math.min(asked, span.cutMs - 1) : asked;
-  const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
   const leftBy = hasLeft ? causeOfLeaving(span) : undefined;
   const doubts = { mayBeOlder: !span.isDated, unmerged: unmergedIn(span, spans, timeMs), leftBy };
   const replaced = backups.findLast(
     ({ manifest }) => manifest.isWhole && replaces(span.backup.manifest, manifest),
   );
   return { ...span.backup, asked, moment, atMs, ...doubts, replaced };
+}
+
+/** Refuses the `best` readable state if an archived backup has come closer to the moment. */
+function refuseArchived(backups: readonly Backup[], best: Span | undefined, timeMs: number): void {
+  const reachMs = best === undefined ? -Infinity : reachOf(best.backup.manifest);
+  const closer = backups.findLast(
+    ({ manifest: { isArchived, startedMs, untilMs } }) =>
+      isArchived && startedMs <= timeMs && Math.min(untilMs, timeMs) > reachMs,
+  );
+  if (closer === undefined) return;
+  const { store, manifest } = closer;
+  const older =
+    best && shell`, or restore an older state with --at ${new Date(reachMs).toISOString()}`;
+  throw new ArchivedError(`${store.location}/${manifest.id}`, manifest.untilMs, older);
 }
 
 /**
@@ -110,7 +127,7 @@ export async function alternativeTo(
   for (let span = spanAt(rest, timeMs); span !== undefined; span = spanAt(rest, timeMs)) {
     const { backup } = span;
     rest = rest.filter((it) => it.backup !== backup);
-    if (!(await isIntact(backup, timeMs))) continue;
+    if (!(await isIntact(backup, timeMs).catch(ifArchived(false)))) continue;
     const atMs = Math.min(span.untilMs, timeMs);
     const isSame = atMs >= damaged.atMs && span.isDated;
     const state = isSame ? "the same moment" : `the state of ${new Date(atMs).toISOString()}`;

@@ -49,6 +49,7 @@ export const gapCauses: Readonly<Record<string, string>> = {
   deleted: "the store was removed",
   interrupted: "a snapshot was interrupted",
   damaged: "a manifest is lost",
+  archived: "a backup is archived",
   residency: "its residency excludes the backup's region",
   caller: "its residency excludes the certificate's region",
   tier: "its home has no backup here",
@@ -240,12 +241,13 @@ function causeOf(
   target: Target,
 ): string {
   const before = spans.filter((it) => it.untilMs === fromMs);
-  const [endedBy] = before.flatMap((it) => it.endedBy ?? []);
-  if (endedBy !== undefined) return endedBy;
-  if (before.some(({ leftMs = Infinity }) => leftMs <= untilMs)) return "moved";
   const during = backups
     .map(({ manifest }) => manifest)
     .filter((it) => beginsMs(it) <= untilMs && reachOf(it) >= fromMs);
+  if (during.some(({ isArchived }) => isArchived)) return "archived";
+  const [endedBy] = before.flatMap((it) => it.endedBy ?? []);
+  if (endedBy !== undefined) return endedBy;
+  if (before.some(({ leftMs = Infinity }) => leftMs <= untilMs)) return "moved";
   if (during.some(({ lost }) => lost !== undefined)) return "damaged";
   const isStale = before.some((it) => !it.isOwn && reachOf(it.backup.manifest) > fromMs + lagMsMax);
   if (isStale) return "stale";

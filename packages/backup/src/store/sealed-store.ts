@@ -25,7 +25,7 @@ export function sealedStore(store: BackupStore, key: Buffer | undefined): Backup
   return {
     location: store.location,
     list: () => store.list(),
-    delete: (name) => store.delete(name),
+    delete: (...file) => store.delete(...file),
     write: (name, content, onAbandoned) =>
       store.write(name, key === undefined ? content : seal(key, name, content), onAbandoned),
     async read(name) {

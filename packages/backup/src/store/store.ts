@@ -8,12 +8,17 @@ export interface BackupStore {
    * time, and replace what has been written to that name since.
    */
   write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void>;
-  /** Reads a file, or returns undefined if it does not exist. */
+  /**
+   * Reads a file, or returns undefined if it does not exist.
+   * @throws {ArchivedError} if it must be retrieved from an archive first.
+   */
   read(name: string): Promise<Buffer | undefined>;
-  /** Deletes a file, if it exists. */
-  delete(name: string): Promise<void>;
+  /** Deletes a file, if it exists. `onVersionsKept` is called if that frees no space. */
+  delete(name: string, onVersionsKept?: () => void): Promise<void>;
   /** Names of all files, in ascending order. */
   list(): Promise<readonly string[]>;
+  /** Names of the top folders, by the page. Only a store that `list` reads in pages has it. */
+  folders?(): AsyncIterable<readonly string[]>;
 }
 
 /** Whether the name of a location's folder is that of a backup, or of the records of restores. */

@@ -68,6 +68,7 @@ export function jsonOf(manifest: Manifest): object {
     path,
     region,
     whole: isWhole,
+    archived: manifest.isArchived,
     lacks,
     leaderless: manifest.isLeaderless,
     started: new Date(startedMs).toISOString(),

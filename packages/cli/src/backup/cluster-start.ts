@@ -1,11 +1,13 @@
 import {
   alternativeTo,
+  ArchivedError,
   type Backup,
   type BackupStore,
   type Choice,
   missedInWords,
   type Moment,
   replacementInWords,
+  type Start,
   startOf,
   zonesOf,
   zoneStates,
@@ -95,16 +97,26 @@ export async function refusedStarts(
   for (const cluster of new Set(zonesOf(backups).flatMap(({ home }) => home || []))) {
     const store = places.get(cluster);
     const own = backups.filter((it) => it.store === store);
-    const { choice, missed } = await startOf(cluster, own, states);
-    const isRunning = (choice?.manifest.openUntilMs ?? 0) > Date.now();
-    const fromMs = choice && isRunning ? choice.atMs + runningLagMs : -Infinity;
-    if (choice !== undefined && !missed.some(({ atMs }) => atMs > fromMs)) continue;
-    const location = to.replaceAll(regionMark, cluster);
-    // A mirror of unknown age is never known to be later.
-    const what = missedInWords(missed, choice, location) || `${location} has no backup of it`;
+    const what = await startOf(cluster, own, states).then(
+      (start) => obstacleOf(start, to.replaceAll(regionMark, cluster)),
+      (error: unknown) => {
+        if (error instanceof ArchivedError) return error.message;
+        throw error;
+      },
+    );
+    if (what === undefined) continue;
     refused.push({ cluster, reason: `\`server --restore\` refuses ${cluster}: ${what}` });
   }
   return refused;
+}
+
+/** Why a cluster cannot start from its own location, if there is a reason. */
+function obstacleOf({ choice, missed }: Start, location: string): string | undefined {
+  const isRunning = (choice?.manifest.openUntilMs ?? 0) > Date.now();
+  const fromMs = choice && isRunning ? choice.atMs + runningLagMs : -Infinity;
+  if (choice !== undefined && !missed.some(({ atMs }) => atMs > fromMs)) return undefined;
+  // A mirror of unknown age is never known to be later.
+  return missedInWords(missed, choice, location) || `${location} has no backup of it`;
 }
 
 /** The backups in the other clusters' locations, and the regions whose locations are not seen. */

@@ -203,10 +203,11 @@ function backupTable(backups: readonly Backup[], isOfAll: boolean): string {
     const untilMs = lastMomentOf(manifest);
     const lacking = uncovered(manifest, lacks).map(pathOf);
     const state = lacking.length === 0 ? "yes" : `lacks ${lacking.join(",")}`;
+    const otherwise = manifest.isArchived ? "archived" : "no";
     return [
       id,
       path,
-      isWhole ? state : "no",
+      isWhole ? state : otherwise,
       timeText(untilMs),
       isOfAll ? region : segments.length,
     ];

@@ -7,8 +7,10 @@ import {
   replacementInWords,
 } from "@meridian/backup";
 import { durationText } from "@meridian/input";
+import { globalCluster } from "@meridian/tree";
 import { shell } from "@meridian/zones";
 
+import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
@@ -16,7 +18,7 @@ import { note } from "../output/print.ts";
 import { backupsIn, openLocation, regionMark } from "./source.ts";
 
 /** The options that name one location, or with `regionMark` that of each cluster. */
-interface LocationOptions {
+interface LocationOptions extends PlatformChoice {
   readonly to: string;
   readonly key?: string | undefined;
   /** Time limit for a response of a location, in milliseconds. */
@@ -41,11 +43,16 @@ export interface Locations {
  * @throws the error of the first location if none can be read.
  */
 export async function readLocations(
-  { to, key, timeout, except }: LocationOptions,
+  choice: LocationOptions,
   known: readonly string[] = [],
   warn: (text: string) => void = note,
 ): Promise<Locations> {
-  const options = { silenceMs: timeout };
+  const { to, key, timeout, except } = choice;
+  let guessed: Promise<readonly string[]> | undefined;
+  const options = {
+    silenceMs: timeout,
+    onUnlisted: (refusal: Error) => (guessed ??= guessClusters(choice, known, refusal, warn)),
+  };
   if (!to.includes(regionMark)) {
     if (key?.includes(regionMark))
       throw usageError(`${regionMark} in --key requires ${regionMark} in the location`);
@@ -83,6 +90,25 @@ export async function readLocations(
     warn(`${location} cannot be read, and may have later states: ${reason}`);
   backups.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
   return { places, backups, unread };
+}
+
+/** The clusters to try if their folders cannot be listed: those of the platform, if it answers. */
+async function guessClusters(
+  choice: PlatformChoice,
+  known: readonly string[],
+  refusal: Error,
+  warn: (text: string) => void,
+): Promise<readonly string[]> {
+  // The manifests of a known cluster name the others.
+  if (known.length > 0) return [];
+  try {
+    const { lookAtFleet } = await import("../fleet/fleet.ts");
+    return Object.keys((await lookAtFleet(choice)).clusters);
+  } catch (error) {
+    warn(`cannot ask the platform for its clusters: ${failureOf(error).message}`);
+    warn(`${refusal.message}; allow that listing, or name a cluster's folder`);
+    return [globalCluster];
+  }
 }
 
 /**

@@ -3,6 +3,7 @@ import {
   type Damage,
   deleteBackup,
   forkInWords,
+  keptVersionsInWords,
   lastMomentOf,
   type Manifest,
   planPrune,
@@ -33,7 +34,7 @@ export interface PruneChoice extends StoreChoice {
  * or two histories of a cluster.
  */
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
-  const { to, dryRun = false, yes = false, output } = choice;
+  const { dryRun = false, yes = false, output } = choice;
   const { going, damages, forks, spared, unread } = await plan(choice, rulesOf(choice));
   const ignored = damages.map(({ file, reason }) => `${file} is ${reason}; ignoring its backup`);
   for (const text of [...forks, ...spared, ...ignored]) note(text);
@@ -41,18 +42,30 @@ export async function prune(choice: PruneChoice): Promise<ExitCode> {
     const what = `${counted(going.length, "backup")} would be deleted`;
     throw usageError(`${what}; list them with --dry-run, or confirm with --yes`);
   }
+  const deleted = await deleteAll(going, choice);
+  if (output === "json") await printJson({ dryRun, deleted, damages, forks, unread });
+  else if (going.length === 0) await print("nothing to delete\n");
+  return damages.length + forks.length + unread.length === 0 ? exitCodes.ok : exitCodes.partial;
+}
+
+/** Deletes the backups, unless it is a dry run, and returns them for JSON output. */
+async function deleteAll(
+  going: readonly Backup[],
+  { to, dryRun, output }: PruneChoice,
+): Promise<readonly object[]> {
   const verb = dryRun ? "would delete" : "deleted";
+  const deleted = [];
   for (const { store, manifest } of going) {
-    if (!dryRun) await deleteBackup(store, manifest);
+    const versionsKept = dryRun ? undefined : await deleteBackup(store, manifest);
+    deleted.push({ ...jsonOf(manifest), location: store.location, versionsKept });
     if (output === "text")
       await print(
         `${verb} ${to.includes(regionMark) ? `${manifest.region}/` : ""}${inWords(manifest)}\n`,
       );
   }
-  const deleted = going.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
-  if (output === "json") await printJson({ dryRun, deleted, damages, forks, unread });
-  else if (going.length === 0) await print("nothing to delete\n");
-  return damages.length + forks.length + unread.length === 0 ? exitCodes.ok : exitCodes.partial;
+  const versioned = deleted.filter((it) => it.versionsKept).map((it) => it.location);
+  for (const location of new Set(versioned)) note(keptVersionsInWords(location));
+  return deleted;
 }
 
 /** Each location keeps what the rules promise, because its cluster starts from it alone. */
