@@ -164,7 +164,7 @@ export class HostedTunnel {
       try {
         if (!method.isRequestStream) hosted.charge.keep(message.byteLength);
         if (request.isEnd) hosted.listener?.onEnd();
-        else hosted.listener?.onMessage(method.request.decode(message));
+        else hosted.listener?.onMessage(decodeRequest(method.request, message));
       } catch (error) {
         this.#end(call, error);
       }

@@ -25,6 +25,8 @@ const ownPackage = ".meridian.door.";
 const directory = new URL("../../../protos/etcd/", import.meta.url);
 const noBytes = Buffer.alloc(0);
 const httpOption = "(google.api.http).post";
+/** Each of etcd's 128 levels of transactions is two messages deep. protobufjs's default is 100. */
+const messageDepthMax = 300;
 const methods = new Map<string, Method>();
 const memberMethods = new Map<string, Method>();
 
@@ -44,6 +46,8 @@ export function loadMemberMethods(): ReadonlyMap<string, Method> {
 }
 
 function parseMethods(): void {
+  protobuf.util.recursionLimit = messageDepthMax;
+  protobuf.Reader.recursionLimit = messageDepthMax;
   const root = new protobuf.Root();
   for (const name of [...files, ownFile]) {
     const text = readFileSync(new URL(`${name}.proto`, directory), "utf8");

@@ -28,10 +28,10 @@ import { CallEnd, deadlineExceeded, timeoutMsOf } from "./call-end.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
-import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
+import { fromJson, toJson, toJsonPieces } from "./json.ts";
+import { jsonBytesMax, JsonValues } from "./json-values.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
 import { headBytesOf, type OpenCall, OpenCalls } from "./open-calls.ts";
-import { countJson } from "./request-fields.ts";
 import { ResponseLines } from "./response-lines.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
@@ -190,7 +190,7 @@ export class Gateway {
   #serve(path: string, method: Method | undefined, given: Omit<Exchange, "method" | "unread">) {
     const { request, response, caller } = given;
     if (caller.isGone()) return fail(response, deadlineExceeded());
-    const page = this.#pages[path];
+    const page = Object.hasOwn(this.#pages, path) ? this.#pages[path] : undefined;
     if (page !== undefined) return void show(page, path, given).catch((it) => fail(response, it));
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
     if (request.method !== "POST") return send(response, 405, text, "Method Not Allowed\n");
@@ -209,9 +209,7 @@ export class Gateway {
     }
     const body = await bodyOf(exchange);
     const given = await charged(exchange, body.byteLength, () => {
-      const sent = body.toString() || "{}";
-      countJson(sent, charge);
-      const message = fromJson(method.request, sent);
+      const message = fromJson(method.request, body.toString() || "{}", charge);
       return handler(message as never, caller) as object;
     });
     const answer = decoded(method, given);
@@ -267,21 +265,20 @@ async function show(page: Page, path: string, given: Omit<Exchange, "method" | "
 
 /** Reads the body of a request. Never settles if the client disconnects before it is complete. */
 function bodyOf({ request, response, unread, caller, window }: Exchange): Promise<Buffer> {
-  const bytesMax = 2 * requestBytesMax;
   const chunks: Buffer[] = [];
   let bytes = 0;
   return new Promise((resolve, reject) => {
     request.on("data", (chunk: Buffer) => {
       const wasSmall = bytes < largeMessageBytes;
       bytes += chunk.byteLength;
-      if (bytes > bytesMax) chunks.length = 0;
+      if (bytes > jsonBytesMax) chunks.length = 0;
       else chunks.push(chunk);
-      unread.keep(bytes > bytesMax ? 0 : bytes);
-      if (bytes > bytesMax) return reject(refusal("requestTooLarge"));
+      unread.keep(bytes > jsonBytesMax ? 0 : bytes);
+      if (bytes > jsonBytesMax) return reject(refusal("requestTooLarge"));
       if (!wasSmall) window?.arrived(chunk.byteLength);
       if (!wasSmall || bytes < largeMessageBytes) return;
       const announced = Number(request.headers["content-length"] ?? requestBytesMax);
-      admitBody(caller.flow, request, Math.min(announced, bytesMax), response);
+      admitBody(caller.flow, request, Math.min(announced, jsonBytesMax), response);
     });
     request.on("end", () => {
       unread.keep(0);
@@ -319,7 +316,7 @@ class HttpStream implements StreamCall<object, object> {
   readonly #lines: ResponseLines;
   readonly #charge: OpenCall;
   readonly #gate: ReadGate;
-  #unread = "";
+  readonly #values = new JsonValues();
   #delivered = 0;
 
   constructor({ request, response, method, caller, unread, charge }: Exchange, gate: ReadGate) {
@@ -340,12 +337,16 @@ class HttpStream implements StreamCall<object, object> {
     request.setEncoding("utf8");
     request.on("data", (chunk: string) => {
       if (this.#lines.isEnded) return;
-      this.#unread += chunk;
-      this.#take(listener, false);
-      this.#counted.keep(this.#unread.length);
+      try {
+        this.#take(listener, this.#values.add(chunk));
+      } catch (error) {
+        this.#values.end();
+        this.#fail(error);
+      }
+      this.#counted.keep(this.#values.length);
     });
     request.on("end", () => {
-      this.#take(listener, true);
+      this.#take(listener, this.#values.end());
       // Queue the end of the stream behind the requests that are awaiting admission.
       this.#input.add(0, () => listener.onEnd());
     });
@@ -384,41 +385,19 @@ class HttpStream implements StreamCall<object, object> {
     if (!this.#response.headersSent) this.#response.writeHead(200, { "content-type": json });
   }
 
-  /** Processes the complete requests. */
-  #take(listener: StreamListener<object>, isAll: boolean): void {
-    const { length } = this.#unread;
-    const requests =
-      this.#whole(length, isAll) ?? this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ?? [];
-    const bytes = Math.ceil((length - this.#unread.length) / requests.length);
+  /** Queues requests, each of which is parsed in its own turn. */
+  #take(listener: StreamListener<object>, requests: readonly string[]): void {
     this.#gate.note(requests.length * requestCost);
     for (const request of requests)
-      this.#input.add(bytes, () => this.#deliver(listener, request, bytes));
+      this.#input.add(request.length, () => this.#deliver(listener, request));
   }
 
-  /**
-   * Consumes the requests in the first `length` characters. Returns undefined if the last request
-   * is incomplete.
-   */
-  #whole(length: number, isAll: boolean): readonly (() => object)[] | undefined {
-    const head = this.#unread.slice(0, length);
-    try {
-      countJson(head);
-      const requests = head.trim() === "" ? [] : allFromJson(this.#method.request, head);
-      this.#unread = this.#unread.slice(length);
-      return requests;
-    } catch (error) {
-      if (!isAll && length <= requestBytesMax * 2) return undefined;
-      this.#fail(error);
-      return [];
-    }
-  }
-
-  #deliver(listener: StreamListener<object>, request: () => object, bytes: number): void {
+  #deliver(listener: StreamListener<object>, request: string): void {
     if (this.#lines.isEnded) return;
     this.#delivered += 1;
     try {
-      if (!this.#method.isRequestStream) this.#charge.keep(bytes);
-      listener.onMessage(request());
+      if (!this.#method.isRequestStream) this.#charge.keep(request.length);
+      listener.onMessage(fromJson(this.#method.request, request));
     } catch (error) {
       this.#fail(error);
     }

@@ -283,7 +283,7 @@ function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
   try {
     if (stream.destroyed || stream.aborted) return charge.release();
     if (caller.deadlineAtMs !== Infinity && caller.isGone()) throw deadlineExceeded();
-    const value = handler(requestOf(method, message, charge) as never, caller);
+    const value = handler(decodeRequest(method.request, message, charge) as never, caller);
     if (value instanceof Promise) return void replyLater(call, caller, value as Promise<object>);
     reply(call, caller, value as object);
   } catch (error) {
@@ -418,7 +418,7 @@ class GrpcStream implements StreamCall<object, object> {
     try {
       const message = this.#reader.compressed?.has(sent) ? this.#reader.decompress(sent) : sent;
       if (!this.#method.isRequestStream) this.#charge.keep(message.byteLength);
-      this.#listener?.onMessage(requestOf(this.#method, message));
+      this.#listener?.onMessage(decodeRequest(this.#method.request, message));
     } catch (error) {
       this.end(error as Error);
     }
@@ -427,16 +427,6 @@ class GrpcStream implements StreamCall<object, object> {
 
 function readerOf(head: http2.IncomingHttpHeaders): FrameReader {
   return new FrameReader(requestBytesMax, head["grpc-encoding"] as string | undefined);
-}
-
-function requestOf({ request }: Method, bytes: Buffer, charge?: OpenCall): object {
-  try {
-    return decodeRequest(request, bytes, charge);
-  } catch (error) {
-    if (error instanceof EtcdError) throw error;
-    const message = "grpc: error unmarshalling request: unexpected EOF";
-    throw new EtcdError(StatusCode.INTERNAL, message, { cause: error });
-  }
 }
 
 function reply(call: Call, caller: Caller, value: object): void {

@@ -23,6 +23,8 @@ export function readMessage(type: Type, value: unknown): Members {
 }
 
 const object = "map[string]json.RawMessage";
+/** No name of a field and no integer is longer. An error quotes this much of a value. */
+const wordLengthMax = 40;
 
 function readValue(field: Field, value: unknown): unknown {
   const { resolvedType: type } = field.resolve();
@@ -50,7 +52,7 @@ function readEnum(type: protobuf.Enum, value: unknown): unknown {
   if (typeof value === "string" && Object.hasOwn(type.values, value)) return type.values[value];
   const [packageName, ...names] = type.fullName.slice(1).split(".");
   const name = `${packageName}.${names.join("_")}`;
-  throw refused(`unknown value ${JSON.stringify(value)} for enum ${name}`);
+  throw refused(`unknown value ${excerptOf(JSON.stringify(value))} for enum ${name}`);
 }
 
 /** Integers may be encoded as strings. */
@@ -61,8 +63,12 @@ function readInteger(value: unknown, type: string): unknown {
   if (!/^-?\d/.test(text)) {
     throw refused(`invalid character '${text[0]}' looking for beginning of value`);
   }
-  if (/^-?\d+$/.test(text) && fits(BigInt(text), type)) return text;
-  throw refused(`json: cannot unmarshal number ${text} into Go value of type ${type}`);
+  if (text.length <= wordLengthMax && /^-?\d+$/.test(text) && fits(BigInt(text), type)) return text;
+  throw refused(`json: cannot unmarshal number ${excerptOf(text)} into Go value of type ${type}`);
+}
+
+function excerptOf(text: string): string {
+  return text.length > wordLengthMax ? `${text.slice(0, wordLengthMax).toWellFormed()}...` : text;
 }
 
 function fits(value: bigint, type: string): boolean {
@@ -95,6 +101,8 @@ function refused(message: string): EtcdError {
 }
 
 function fieldOf(type: Type, name: string): Field | undefined {
+  if (Object.hasOwn(type.fields, name)) return type.fields[name];
+  if (name.length > wordLengthMax) return undefined;
   const plain = name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-  return type.fields[name] ?? type.fields[plain];
+  return Object.hasOwn(type.fields, plain) ? type.fields[plain] : undefined;
 }

@@ -2,6 +2,9 @@ import { largeMessageBytes } from "@meridian/transport";
 import type { Type } from "protobufjs";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { readMessage } from "./json-fields.ts";
+import { JsonScanner } from "./json-values.ts";
+import type { OpenCall } from "./open-calls.ts";
+import { chargeFields } from "./request-fields.ts";
 
 const form = { longs: String, enums: String, bytes: String, defaults: false };
 /** Size of each piece of a large value. Base64 requires a multiple of three. */
@@ -86,50 +89,29 @@ function* piecesOf(json: unknown, source: unknown, type: Type): Generator<string
 
 /**
  * Parses a JSON request. Fields may use their proto names or camel case. Trailing text is ignored,
- * as in etcd.
+ * as in etcd. With `charge`, the fields count for the rest of the call.
  * @throws {EtcdError} with etcd's message if the request cannot be parsed.
  */
-export function fromJson(type: Type, text: string): object {
-  return type.fromObject(readMessage(type, parseFirst(text)));
+export function fromJson(type: Type, text: string, charge?: OpenCall): object {
+  const scanner = new JsonScanner();
+  const end = scanner.scan(text);
+  chargeFields(charge, text.length, scanner.fields);
+  return type.fromObject(readMessage(type, parse(end === -1 ? text : text.slice(0, end))));
 }
 
-/**
- * Parses the text of a stream, which holds a single request or one request per line. Returns one
- * conversion function per request, because conversion takes longer than parsing.
- * @throws {EtcdError}, as do the returned functions.
- */
-export function allFromJson(type: Type, text: string): readonly (() => object)[] {
-  return parseAll(text).map((one) => () => type.fromObject(readMessage(type, one)));
-}
-
-function parseFirst(text: string): unknown {
-  const whole = withWholeNumbers(text);
+function parse(text: string): unknown {
   try {
-    return JSON.parse(whole);
+    return JSON.parse(text, /[:,[]\s*-?\d{16}/.test(text) ? withWholeNumber : undefined);
   } catch (error) {
-    const [, end] = /after JSON at position (\d+)/.exec(String(error)) ?? [];
-    if (end !== undefined) return JSON.parse(whole.slice(0, Number(end)));
     throw new EtcdError(StatusCode.INVALID_ARGUMENT, textOf(error), { cause: error });
   }
 }
 
-function parseAll(text: string): readonly unknown[] {
-  try {
-    return [JSON.parse(withWholeNumbers(text))];
-  } catch (error) {
-    const lines = text.split("\n").filter((line) => line.trim() !== "");
-    if (lines.length > 1) return lines.flatMap(parseAll);
-    throw new EtcdError(StatusCode.UNKNOWN, textOf(error), { cause: error });
-  }
-}
-
-/** Quotes integers that are too large for a JavaScript number, such as lease ids. */
-function withWholeNumbers(text: string): string {
-  if (!/\d{16}/.test(text)) return text;
-  const strings = /"(?:[^"\\]|\\.)*"|(-?\d{16,})(?![\d.eE])/g;
-  return text.replaceAll(strings, (all, number?: string) => {
-    return number === undefined ? all : `"${number}"`;
-  });
+/** Keeps the text of an integer that is too large for a JavaScript number, such as a lease id. */
+function withWholeNumber(_name: string, value: unknown, context?: { source?: string }): unknown {
+  return typeof value === "number" && /^-?\d{16,}$/.test(context?.source ?? "")
+    ? context?.source
+    : value;
 }
 
 /** etcd's error message for invalid JSON. */
