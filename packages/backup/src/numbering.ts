@@ -1,4 +1,5 @@
 import type { Meridian, MultiOperation, Stat } from "@meridian/client";
+import { OperatorError } from "@meridian/input";
 import { Change, type IChange } from "@meridian/wire";
 
 import type { NodeRecord } from "./archive/format.ts";
@@ -69,8 +70,13 @@ export function nextNumberOf(node: NodeRecord): number | undefined {
 }
 
 /** A backed-up node in the platform's own terms. It has no Stat if the backup predates those. */
-export function exactOf({ exact = "" }: NodeRecord): IChange {
-  return Change.decode(Buffer.from(exact, "base64"));
+export function exactOf({ path, exact = "" }: NodeRecord): IChange {
+  try {
+    return Change.decode(Buffer.from(exact, "base64"));
+  } catch (cause) {
+    const message = `the backup's record of ${path.slice(0, 200)} is damaged; use another backup`;
+    throw new OperatorError("CORRUPT", message, { cause });
+  }
 }
 
 /** Advances the parent's sequence counter past `numbers`. Returns an error message on failure. */

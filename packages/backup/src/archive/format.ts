@@ -1,8 +1,9 @@
+import { constants } from "node:buffer";
 import { createHash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 
 import type { AccessEntry, Inventory } from "@meridian/client";
-import type { Authentication, Zone } from "@meridian/tree";
+import { type Authentication, parseJson, type Zone } from "@meridian/tree";
 import type { KnownStore } from "../content/known-stores.ts";
 
 /** The state of one node after a change. */
@@ -224,20 +225,59 @@ export function copyNumber(name: string): number {
   return Number(/^manifest\.(\d+)\.json$/.exec(name)?.[1] ?? 0);
 }
 
-/** Decodes a segment, or returns undefined if its digest does not match. */
+/** The most text that a segment may unpack to. A file of changes, 1 MiB of gzip, can hold half. */
+export const segmentTextBytesMax: number = 2 ** 31;
+
+/** Decodes a segment, or returns undefined if it is damaged. */
 export function unpacked(
   content: Buffer,
   { sha256, bytes }: Pick<Segment, "sha256" | "bytes">,
 ): readonly Transaction[] | undefined {
   const described = content.subarray(0, bytes);
-  if (digestOf(described) !== sha256) return undefined;
-  return linesOf(gunzipSync(described));
+  return digestOf(described) === sha256 ? transactionsIn(described) : undefined;
 }
 
-/** Parses the transactions in a segment's text. */
-export function linesOf(text: Buffer): readonly Transaction[] {
-  const lines = text.toString().split("\n");
-  return lines.filter((line) => line !== "").map((line) => JSON.parse(line) as Transaction);
+/** Decodes gzip members, or returns undefined if any is damaged. */
+export function transactionsIn(packed: Buffer): readonly Transaction[] | undefined {
+  let text: Buffer;
+  try {
+    text = gunzipSync(packed, { maxOutputLength: segmentTextBytesMax });
+  } catch {
+    return undefined;
+  }
+  return linesOf(text);
+}
+
+/** Parses a segment's text, which may exceed a string. Undefined if a line is no transaction. */
+export function linesOf(text: Buffer): readonly Transaction[] | undefined {
+  const transactions: Transaction[] = [];
+  for (let from = 0; from < text.length;) {
+    const found = text.indexOf(0x0a, from);
+    const end = found === -1 ? text.length : found;
+    if (end - from > constants.MAX_STRING_LENGTH) return undefined;
+    if (end > from) {
+      const line = parseJson(text.toString("utf8", from, end));
+      if (!isTransaction(line)) return undefined;
+      transactions.push(line);
+    }
+    from = end + 1;
+  }
+  return transactions;
+}
+
+type Unchecked<T> = Partial<Record<keyof T, unknown>> | null | undefined;
+
+function isTransaction(line: unknown): line is Transaction {
+  const { timeMs, position, nodes, losses = [] } = (line as Unchecked<Transaction>) ?? {};
+  if (typeof timeMs !== "number" || Number.isNaN(new Date(timeMs).getTime())) return false;
+  if (!Array.isArray(losses) || !losses.every((it) => typeof it === "string")) return false;
+  return typeof position === "string" && Array.isArray(nodes) && nodes.every(isNodeRecord);
+}
+
+function isNodeRecord(node: Unchecked<NodeRecord>): boolean {
+  const { path, data = "", exact = "" } = node ?? {};
+  const hasTexts = typeof data === "string" && typeof exact === "string";
+  return hasTexts && typeof path === "string" && path.startsWith("/");
 }
 
 /** The earliest of a time and those of some transactions, which mirrors receive in any order. */

@@ -1,4 +1,4 @@
-import { globalCluster, parseJson } from "@meridian/tree";
+import { globalCluster } from "@meridian/tree";
 import { Restores } from "../restores.ts";
 import { ArchivedError } from "../store/archived-error.ts";
 import { SealedError } from "../store/sealed-store.ts";
@@ -14,6 +14,7 @@ import {
   type Transaction,
   unpacked,
 } from "./format.ts";
+import { parseManifest } from "./manifest-shape.ts";
 import { rebuiltManifest } from "./rebuilt-manifest.ts";
 
 /** A backup file that is missing or corrupt. */
@@ -74,14 +75,14 @@ async function manifestIn(
     if (isOwnFolder(id) || names.length > 1) throw error;
     return undefined;
   });
-  const manifest = parse(content);
+  const manifest = parseManifest(content);
   if (manifest === undefined) {
     const segments = names.filter((name) => name.endsWith(".gz"));
     return await rebuiltManifest(store, id, segments, content ? "damaged" : "missing");
   }
   const copy = names.reduce((highest, name) => Math.max(highest, copyNumber(name)), 0);
   if (copy === 0 || manifest.isDeleted === true) return manifest;
-  return parse(await store.read(`${id}/${copyName(copy)}`)) ?? manifest;
+  return parseManifest(await store.read(`${id}/${copyName(copy)}`)) ?? manifest;
 }
 
 /** Adds `recordedIncarnation`. No node starts from a subtree, so its location has no records. */
@@ -212,9 +213,4 @@ async function read(
   if (transactions !== undefined) return { transactions };
   const rest = intactStart(content.subarray(0, segment.bytes));
   return { transactions: rest, damage: { file, reason: "damaged" } };
-}
-
-function parse(content: Buffer | undefined): Manifest | undefined {
-  const manifest = parseJson(String(content)) as Manifest | null | undefined;
-  return manifest?.format === 1 && Array.isArray(manifest.segments) ? manifest : undefined;
 }

@@ -1,6 +1,5 @@
-import { gunzipSync } from "node:zlib";
 import type { BackupStore } from "../store/store.ts";
-import { digestOf, earliestOf, linesOf, type Manifest, type Segment } from "./format.ts";
+import { digestOf, earliestOf, type Manifest, type Segment, transactionsIn } from "./format.ts";
 
 /**
  * Rebuilds a lost manifest from the backup's segments. Missing segments can no longer be detected,
@@ -27,20 +26,16 @@ export async function rebuiltManifest(
 }
 
 function describe(name: string, content: Buffer): Segment | undefined {
-  try {
-    const transactions = linesOf(gunzipSync(content));
-    const [first] = transactions;
-    const last = transactions.at(-1);
-    if (first === undefined || last === undefined) return undefined;
-    return {
-      name,
-      sha256: digestOf(content),
-      kind: transactions.every(({ position }) => position === "") ? "snapshot" : "changes",
-      transactions: transactions.length,
-      fromMs: earliestOf(transactions, first.timeMs),
-      toMs: last.timeMs,
-    };
-  } catch {
-    return undefined;
-  }
+  const transactions = transactionsIn(content) ?? [];
+  const [first] = transactions;
+  const last = transactions.at(-1);
+  if (first === undefined || last === undefined) return undefined;
+  return {
+    name,
+    sha256: digestOf(content),
+    kind: transactions.every(({ position }) => position === "") ? "snapshot" : "changes",
+    transactions: transactions.length,
+    fromMs: earliestOf(transactions, first.timeMs),
+    toMs: last.timeMs,
+  };
 }

@@ -21,9 +21,11 @@ const sumBytes = 8;
 /** `etcdctl snapshot save` appends a SHA-256 to whole pages. */
 const sectorBytes = 512;
 const digestBytes = 32;
+/** Each level of a tree has at least twice the pages of the one above. */
+const depthMax = 64;
 const chunkBytes = 1024 * 1024;
 
-/** Reads a bbolt database, version 2. Any method throws an `Error` that describes a damage. */
+/** Reads a bbolt database, version 2. Any method may throw a `SnapshotDamage`. */
 export class BoltReader {
   /** Whether the file ends with a SHA-256, which is then verified. */
   readonly hasDigest: boolean;
@@ -62,7 +64,7 @@ export class BoltReader {
   *bucket(name: string): Generator<Entry> {
     const header = this.#buckets.get(name);
     ensure(header !== undefined, `it has no bucket "${name}"`);
-    const root = Number(header.readBigUInt64LE());
+    const root = Number(atLeast(headerBytes, header, `the bucket "${name}"`).readBigUInt64LE());
     // A small bucket has its only page right after its header.
     const page = root === 0 ? header.subarray(headerBytes) : this.#page(root);
     let last: Buffer = Buffer.alloc(0);
@@ -73,8 +75,9 @@ export class BoltReader {
     }
   }
 
-  *#entriesOf(page: Buffer, visited: Set<number>): Generator<Entry> {
-    const kind = page.readUInt16LE(8);
+  *#entriesOf(page: Buffer, visited: Set<number>, depth: number = 0): Generator<Entry> {
+    ensure(depth < depthMax, `a bucket is over ${depthMax} pages deep`);
+    const kind = atLeast(headerBytes, page, "a page").readUInt16LE(8);
     const end = headerBytes + page.readUInt16LE(10) * elementBytes;
     const fault = `page ${page.readBigUInt64LE()} is damaged`;
     ensure((kind === pageKind.branch || kind === pageKind.leaf) && end <= page.length, fault);
@@ -91,7 +94,7 @@ export class BoltReader {
       } else {
         const child = Number(page.readBigUInt64LE(at + 8));
         ensure(!visited.has(child), fault);
-        yield* this.#entriesOf(this.#page(child), visited.add(child));
+        yield* this.#entriesOf(this.#page(child), visited.add(child), depth + 1);
       }
     }
   }
@@ -101,6 +104,7 @@ export class BoltReader {
     const idAt = (place: number): number => Number(page.readBigUInt64LE(headerBytes + 8 * place));
     const count = page.readUInt16LE(10);
     const [from, to] = count === 0xffff ? [1, 1 + idAt(0)] : [0, count];
+    atLeast(headerBytes + 8 * to, page, "the list of free pages");
     for (let place = from; place < to; place += 1) {
       const id = idAt(place);
       ensure(!this.#free.has(id), `page ${id} is freed twice`);
@@ -110,7 +114,7 @@ export class BoltReader {
 
   /** A page, with those that it overflows into. */
   #page(id: number): Buffer {
-    ensure(id < this.#pageCount, `page ${id} lies beyond its end`);
+    ensure(id >= 0 && id < this.#pageCount, `page ${id} lies beyond its end`);
     ensure(!this.#free.has(id), `page ${id} is both in use and free`);
     const offset = id * this.#pageBytes;
     const page = this.#file.read(offset, this.#pageBytes);
@@ -128,9 +132,20 @@ export function isBolt(file: RandomFile): boolean {
   return file.bytes >= sectorBytes && file.read(headerBytes, 4).readUInt32LE() === magic;
 }
 
-/** @throws {Error} with the description of a damage, unless the condition holds. */
+/** Says what is wrong with a database, as a clause about it. */
+export class SnapshotDamage extends Error {
+  override readonly name = "SnapshotDamage";
+}
+
+/** @throws {SnapshotDamage} unless the condition holds. */
 export function ensure(condition: boolean, damage: string): asserts condition {
-  if (!condition) throw new Error(damage);
+  if (!condition) throw new SnapshotDamage(damage);
+}
+
+/** Returns bytes that are long enough for their fields. @throws {SnapshotDamage} */
+export function atLeast(length: number, bytes: Buffer, what: string): Buffer {
+  ensure(bytes.length >= length, `${what} is cut short`);
+  return bytes;
 }
 
 function metaAt(file: RandomFile, offset: number) {
@@ -140,8 +155,10 @@ function metaAt(file: RandomFile, offset: number) {
     sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
   ensure(sum === meta.readBigUInt64LE(metaBytes), "a meta page is damaged");
   ensure(meta.readUInt32LE(4) === 2, "its format is not version 2 of bbolt");
+  const pageBytes = meta.readUInt32LE(8);
+  ensure(pageBytes >= sectorBytes, "a meta page is damaged");
   return {
-    pageBytes: meta.readUInt32LE(8),
+    pageBytes,
     root: Number(meta.readBigUInt64LE(16)),
     freelist: Number(meta.readBigInt64LE(32)),
     pageCount: Number(meta.readBigUInt64LE(40)),

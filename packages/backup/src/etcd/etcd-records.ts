@@ -1,4 +1,5 @@
 import protobuf from "protobufjs";
+import { SnapshotDamage } from "./bolt-reader.ts";
 
 /** A 64-bit integer. Its text is exact. */
 type Int64 = { toString(): string };
@@ -35,10 +36,16 @@ const schema = `syntax = "proto3";
   message Role { repeated Grant grants = 2; }
   message Grant { uint32 type = 1; bytes key = 2; bytes end = 3; }`;
 
-/** Returns the decoder of one kind of record. It throws if the bytes are malformed. */
+/** Returns the decoder of one kind of record. It may throw a `SnapshotDamage`. */
 export function decoderOf<Name extends keyof EtcdRecords>(
   name: Name,
 ): (bytes: Uint8Array) => EtcdRecords[Name] {
   const type = protobuf.parse(schema).root.lookupType(name);
-  return (bytes) => type.decode(bytes) as unknown as EtcdRecords[Name];
+  return (bytes) => {
+    try {
+      return type.decode(bytes) as unknown as EtcdRecords[Name];
+    } catch (cause) {
+      throw new SnapshotDamage(`a record of the type ${name} is damaged`, { cause });
+    }
+  };
 }

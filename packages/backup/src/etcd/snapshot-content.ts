@@ -1,14 +1,22 @@
 import { randomBytes } from "node:crypto";
 import { counted, InputError, OperatorError } from "@meridian/input";
-import { type ContentSource, parentOf, passwordsMark, pathOf, sourceMark } from "@meridian/tree";
+import {
+  type ContentSource,
+  parentOf,
+  parseJson,
+  passwordsMark,
+  pathOf,
+  sourceMark,
+} from "@meridian/tree";
 import { CreateMode, type IStoreLease } from "@meridian/wire";
+import * as z from "zod";
 import {
   accountsPath,
   type Content,
   type ContentNode,
   revisionMargin,
 } from "../content/content.ts";
-import { BoltReader, ensure } from "./bolt-reader.ts";
+import { atLeast, BoltReader, ensure } from "./bolt-reader.ts";
 import { openDatabase, type SnapshotPlace } from "./database-file.ts";
 import { decoderOf } from "./etcd-records.ts";
 
@@ -17,6 +25,14 @@ const revisionKeyBytes = 17;
 /** Stands for a password that the file lacks. No password matches it. */
 const lostHash = "!";
 const noData = new Uint8Array(0);
+const hashesShape = z.record(z.string(), z.string());
+const sourceShape = z.object({
+  id: z.string(),
+  name: z.string(),
+  root: z.string(),
+  allow: z.array(z.string()).optional(),
+  residency: z.array(z.string()).optional(),
+});
 
 /**
  * Reads the latest state in a file of `etcdctl snapshot save`, or in a member's `snap/db`. See
@@ -44,7 +60,8 @@ export async function contentOfSnapshot(path: string, place?: SnapshotPlace): Pr
   }
 }
 
-function contentIn(file: BoltReader): Content {
+/** @throws {SnapshotDamage} */
+export function contentIn(file: BoltReader): Content {
   const leases = leasesIn(file);
   const { nodes, revision } = keysIn(file);
   const warnings: string[] = [];
@@ -71,7 +88,9 @@ function contentIn(file: BoltReader): Content {
     nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
   addParents(nodes);
   const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
-  const source = markIn(file, sourceMark) as ContentSource | undefined;
+  const source = markIn(file, sourceMark, sourceShape, "the original store") as
+    | ContentSource
+    | undefined;
   // A file without members was saved at a door, which may not have named its store.
   const hidesSource = source === undefined && file.isEmpty("members");
   const origin = { source, hidesSource };
@@ -79,9 +98,13 @@ function contentIn(file: BoltReader): Content {
 }
 
 /** A record that a door adds to its snapshots. */
-function markIn(file: BoltReader, mark: string): unknown {
-  for (const [name, value] of file.bucket("meta"))
-    if (name.toString() === mark) return JSON.parse(value.toString());
+function markIn(file: BoltReader, mark: string, shape: z.ZodType, what: string): unknown {
+  for (const [name, value] of file.bucket("meta")) {
+    if (name.toString() !== mark) continue;
+    const record = parseJson(value.toString());
+    ensure(shape.safeParse(record).success, `its record of ${what} is damaged`);
+    return record;
+  }
   return undefined;
 }
 
@@ -98,13 +121,17 @@ export function withoutLockout(content: Content): Content | undefined {
   return { ...content, nodes: content.nodes.map((it) => (it === node ? { ...node, data } : it)) };
 }
 
+function numberIn(bytes: Buffer): bigint {
+  return atLeast(8, bytes, "a number").readBigUInt64BE();
+}
+
 /** The last version of each key by its node's path, and the file's revision. */
 function keysIn(file: BoltReader): { nodes: Map<string, ContentNode>; revision: number } {
   const nodes = new Map<string, ContentNode>();
   const decode = decoderOf("KeyValue");
   let revision = 1;
   for (const [place, bytes] of file.bucket("key")) {
-    revision = Number(place.readBigUInt64BE());
+    revision = Number(numberIn(place));
     // `etcdutl snapshot restore --bump-revision` leaves an empty record.
     if (bytes.length === 0) continue;
     const record = decode(bytes);
@@ -127,7 +154,7 @@ function keysIn(file: BoltReader): { nodes: Map<string, ContentNode>; revision: 
   // A compaction may have removed the last change, if that was a deletion.
   for (const [name, value] of file.bucket("meta"))
     if (name.toString().endsWith("CompactRev"))
-      revision = Math.max(revision, Number(value.readBigUInt64BE()));
+      revision = Math.max(revision, Number(numberIn(value)));
   return { nodes, revision };
 }
 
@@ -135,7 +162,10 @@ function leasesIn(file: BoltReader): readonly IStoreLease[] {
   const decode = decoderOf("Lease");
   return Array.from(file.bucket("lease"), ([key, bytes]) => {
     const { id, ttl } = decode(bytes);
-    ensure(String(id) === String(key.readBigInt64BE()) && Number(ttl) > 0, "a lease is damaged");
+    ensure(
+      String(id) === String(BigInt.asIntN(64, numberIn(key))) && Number(ttl) > 0,
+      "a lease is damaged",
+    );
     return { id: String(id), ttlSeconds: Math.min(Number(ttl), 2 ** 32 - 1) };
   });
 }
@@ -152,11 +182,12 @@ function accountsIn(file: BoltReader) {
       Array.from(file.bucket(bucket), ([name, it]) => [String(name), convert(it, String(name))]),
     );
   const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
-  const hashes = new Map(Object.entries(markIn(file, passwordsMark) ?? {}) as [string, string][]);
+  const marked = markIn(file, passwordsMark, hashesShape, "passwords");
+  const hashes = new Map(Object.entries(marked ?? {}) as [string, string][]);
   const { authEnabled, authRevision } = tableOf("auth", (bytes) => bytes);
   return {
     enabled: authEnabled?.[0] === 1,
-    revision: Number(authRevision?.readBigUInt64BE() ?? 1),
+    revision: authRevision === undefined ? 1 : Number(numberIn(authRevision)),
     secret: base64(randomBytes(32)),
     users: tableOf("authUsers", (bytes, name) => {
       const { password, roles, options } = userIn(bytes);
