@@ -1,4 +1,6 @@
 import { request } from "node:http";
+import { connect } from "node:net";
+import { text as textOf } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { assetNames, type Change, type Dashboard, serveDashboard } from "../src/index.ts";
 import type { Charted } from "../src/server/history.ts";
@@ -161,4 +163,13 @@ test.each(["", "api/stream", "api/none", "none"])(
 test("an idle connection has no timeout", async () => {
   const { headers } = await fetch(dashboard.url);
   expect([headers.get("connection"), headers.get("keep-alive")]).toEqual(["keep-alive", null]);
+});
+
+test("one pipelined request waits for its turn, and further ones are refused", async () => {
+  const { port, host } = new URL(dashboard.url);
+  const get = (more = ""): string => `GET /api/offers HTTP/1.1\r\nhost: ${host}\r\n${more}\r\n`;
+  const socket = connect(Number(port), "127.0.0.1");
+  socket.write(get().repeat(3) + get("connection: close\r\n"));
+  const statuses = (await textOf(socket)).match(/(?<=HTTP\/1.1 )\d+/g);
+  expect(statuses).toEqual(["200", "200", "429", "429"]);
 });

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { expose, type Family } from "./family.ts";
+import type { Family } from "./family.ts";
+import { SharedPages } from "./shared-pages.ts";
 
 /** The node state that the metrics server exposes. */
 export interface Observed {
@@ -17,6 +18,8 @@ export interface Observed {
   readonly admits?: ((socket: Socket, isProbe: boolean) => boolean) | undefined;
   /** Limits the connections of the plaintext listener, before it listens. */
   readonly guard?: ((server: Server) => void) | undefined;
+  /** Counts a page of metrics as memory that its connection holds. */
+  readonly charge?: ((socket: Socket, bytes: number) => void) | undefined;
 }
 
 /** What `/readyz` answers. */
@@ -37,6 +40,8 @@ export interface MetricsServer {
 
 /** Timeout for a client to send its request. */
 const requestMsMax = 5_000;
+/** Timeout for a client that has stopped reading its answer. */
+const stalledMsMax = 60_000;
 
 const refusal =
   "the metrics need HTTPS and a client certificate; " +
@@ -50,13 +55,18 @@ export async function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
   observed: Observed,
 ): Promise<MetricsServer> {
+  const pages = new SharedPages(() => observed.families());
   const server = createServer({ requestTimeout: requestMsMax }, (request, response) => {
     // A probe could cross the later close of an idle connection, and fail.
     response.setHeader("connection", "close");
-    answer(request, response, observed).catch((error: unknown) => {
+    // A pipelined request gets no socket, as that closes after the first answer. Node.js stops
+    // reading the connection once these refusals have piled up.
+    if (response.socket === null) return tell(response, 503, "one request for each connection\n");
+    answer(request, response, observed, pages).catch((error: unknown) => {
       tell(response, 500, `${(error as Error).message}\n`);
     });
   });
+  server.timeout = stalledMsMax;
   if (observed.acceptor === undefined) observed.guard?.(server);
   // Node.js times requests out, and tracks connections, only from this event on.
   else server.emit("listening");
@@ -81,6 +91,7 @@ async function answer(
   { method, url = "/", headers, socket }: IncomingMessage,
   response: ServerResponse,
   observed: Observed,
+  pages: SharedPages,
 ): Promise<void> {
   if (method !== "GET" && method !== "HEAD") {
     response.setHeader("allow", "GET, HEAD");
@@ -92,8 +103,9 @@ async function answer(
       if (observed.admits?.(socket, false) === false) return tell(response, 403, refusal);
       const wantsOpen = headers.accept?.includes("application/openmetrics-text") === true;
       const format = wantsOpen ? "openmetrics" : "prometheus";
-      const { contentType, text } = await expose(await observed.families(), format);
-      return tell(response, 200, text, contentType);
+      const { contentType, body } = await pages.next(format);
+      observed.charge?.(socket, body.byteLength);
+      return tell(response, 200, body, contentType);
     }
     case "/livez":
       return tell(response, 200, "ok\n");
@@ -112,7 +124,7 @@ async function answer(
 function tell(
   response: ServerResponse,
   status: number,
-  text: string,
+  text: string | Buffer,
   contentType: string = "text/plain; charset=utf-8",
 ): void {
   response.writeHead(status, { "content-type": contentType, "cache-control": "no-store" });

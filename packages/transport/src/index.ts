@@ -25,7 +25,13 @@ export { Ledger } from "./ledger/ledger.ts";
 export { poolOf } from "./ledger/resources.ts";
 export type { Holding, Payer, Resource, ResourceUse } from "./ledger/resources.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";
-export { connectionAccount, guardPort, httpPortRules, inTurnOf } from "./ports/guarded-port.ts";
+export {
+  chargeOutput,
+  connectionAccount,
+  guardPort,
+  httpPortRules,
+  inTurnOf,
+} from "./ports/guarded-port.ts";
 export { type Reader, ReadGate } from "./ports/read-gate.ts";
 export { readerOf } from "./grpc/internals.ts";
 export { openFiles, openFilesMax } from "./ports/open-files.ts";

@@ -66,8 +66,8 @@ export async function openDashboard(
   return await serveDashboard({
     ...at,
     ...serving,
-    // A browser opens six connections, so only the limit of open files bounds their number.
-    guard: (server) => guardPort(server, { ...httpPortRules, clientsMax: Infinity }),
+    // A browser opens six connections, so it needs more than a port for metrics has.
+    guard: (server) => guardPort(server, { ...httpPortRules, clientsMax: 2_048 }),
     platform: ownPlatform(choice),
     login: loginOf(choice, listen, serving),
     onFault: (error) => note(`the dashboard failed: ${failureOf(error).message}`),

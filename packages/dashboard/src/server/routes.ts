@@ -1,4 +1,4 @@
-import type { RequestListener } from "node:http";
+import type { RequestListener, ServerResponse } from "node:http";
 import { getRequestListener, RequestError } from "@hono/node-server";
 import { Hono, type MiddlewareHandler } from "hono";
 import { Assets } from "./assets.ts";
@@ -71,10 +71,23 @@ export function listenerOf(site: Site): RequestListener {
       return Response.json({ error: "the address is malformed" }, { status: 400 });
     },
   });
+  /** The connections on which a request waits for the answer to an earlier one. */
+  const hasWaiting = new WeakSet<object>();
   return (request, response) => {
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    listener(request, response).catch(onFault);
+    const serve = (): void => void listener(request, response).catch(onFault);
+    // A pipelined request has no socket yet. Its answer would wait in memory, perhaps for ever.
+    if (response.socket !== null) return serve();
+    if (hasWaiting.has(request.socket)) return refusePipelined(response);
+    hasWaiting.add(request.socket);
+    response.once("socket", () => hasWaiting.delete(request.socket) && queueMicrotask(serve));
   };
+}
+
+/** Node.js stops reading a connection once such refusals have piled up. */
+function refusePipelined(response: ServerResponse): void {
+  const error = "at most one request may wait on a connection; do not pipeline";
+  response.writeHead(429, { "content-type": "application/json" }).end(JSON.stringify({ error }));
 }
 
 interface VisitEnv extends NodeEnv {

@@ -109,7 +109,8 @@ export class AdminPages {
     this.#facts = facts;
     this.#server = http.createServer((request, response) => {
       const inspector = this.#unasked.get(request.socket);
-      if (inspector === undefined) return void request.socket.pause();
+      // Node.js stops reading a connection only once unsent responses have piled up.
+      if (inspector === undefined) return void response.writeHead(503).end();
       this.#unasked.delete(request.socket);
       this.#answer(request.url ?? "", inspector).then(
         (page) =>
@@ -176,7 +177,7 @@ export class AdminPages {
   #answer(url: string, inspector: Inspector): Promise<Page | undefined> {
     const [path = ""] = url.split("?", 1);
     const [, name = ""] = /^\/commands\/([^/]+)$/.exec(path) ?? [];
-    const command = shortNames[name] ?? name;
+    const command = Object.hasOwn(shortNames, name) ? (shortNames[name] as string) : name;
     const isListing = inspecting.has(command) || command === "watch_summary";
     return this.#facts.inspections.run(inspector, isListing, (pace) => {
       return this.#page(path, command, inspector.socket, pace);

@@ -12,6 +12,7 @@ import {
 import type { GroupMember } from "@meridian/replica";
 import type { OperationMeter, Pipeline } from "@meridian/serving";
 import {
+  chargeOutput,
   connectionAccount,
   createSocketServer,
   guardPort,
@@ -67,6 +68,7 @@ export async function openMetrics(
       readiness: () => readinessOf(node),
       ...(hasSecureMetrics(config) && securityOf(config, node)),
       guard: (server) => guardPort(server, httpPortRules, node.pipeline.admission),
+      charge: chargeOutput,
       families: () => familiesOf(config, node),
     },
   );

@@ -56,3 +56,12 @@ export function inTurnOf(socket: Socket, cost: number, work: () => void): void {
   if (flow === undefined) return work();
   flow.run(cost, () => socket.destroyed || work());
 }
+
+/** Charges a page to its caller until the connection closes. The ledger may close it for room. */
+export function chargeOutput(socket: Socket, bytes: number): void {
+  const flow = (socketBelow(socket) as SeatedSocket)[flowKey];
+  if (flow === undefined || socket.destroyed) return;
+  const holding = flow.hold("output", () => socket.destroy());
+  socket.once("close", () => holding.release());
+  holding.set(bytes);
+}
