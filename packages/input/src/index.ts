@@ -10,6 +10,7 @@ export { faultOfPath } from "./files/file-path.ts";
 export { makeDirectory } from "./files/new-directory.ts";
 export { certificatesIn, readPem, readPrivateKey } from "./files/pem.ts";
 export { readInput, readStdin, stdinMark, textOf } from "./files/read-input.ts";
+export { readWholeFile } from "./files/whole-file.ts";
 export {
   type Address,
   addressForm,

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { decodeText } from "@meridian/input";
+import { decodeText, readWholeFile } from "@meridian/input";
 
 /**
  * Reads a file as UTF-8, or as UTF-16 if it has a byte order mark, as files written on Windows
@@ -7,5 +6,5 @@ import { decodeText } from "@meridian/input";
  * @throws {Error} if the file cannot be read or decoded.
  */
 export function readTextFile(path: string): string {
-  return decodeText(readFileSync(path));
+  return decodeText(readWholeFile(path));
 }

@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-
 import type { Backup, BackupStore, Moment, StoreOptions } from "@meridian/backup";
-import { decodeText, readTime } from "@meridian/input";
+import { decodeText, readTime, readWholeFile } from "@meridian/input";
 
 import { type CommandError, usageError } from "../failure/command-error.ts";
 
@@ -19,7 +17,7 @@ export async function openLocation(
 ): Promise<BackupStore> {
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");
   try {
-    const key = keyFile === undefined ? undefined : parseKey(decodeText(readFileSync(keyFile)));
+    const key = keyFile === undefined ? undefined : parseKey(decodeText(readWholeFile(keyFile)));
     return sealedStore(await openStore(location, options), key);
   } catch (error) {
     throw usageError((error as Error).message);

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 
 import { newKey, parseKeys } from "@meridian/backup";
-import { decodeText, replaceFile } from "@meridian/input";
+import { decodeText, readWholeFile, replaceFile } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -23,7 +23,7 @@ export async function addDataKey(
 
 function extended(file: string): string {
   try {
-    const before = existsSync(file) ? decodeText(readFileSync(file)) : "";
+    const before = existsSync(file) ? decodeText(readWholeFile(file)) : "";
     if (before !== "") parseKeys(before);
     const text = newKey() + before;
     replaceFile(file, text, 0o600);

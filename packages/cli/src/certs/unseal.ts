@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
-
 import { parseKeys } from "@meridian/backup";
-import { decodeText } from "@meridian/input";
+import { decodeText, readWholeFile } from "@meridian/input";
 import { unsealLines } from "@meridian/server";
 
 import { usageError } from "../failure/command-error.ts";
@@ -19,7 +17,7 @@ export async function unseal(file: string, options: { readonly keys: string }): 
 
 async function* plainText(file: string, keyFile: string): AsyncGenerator<Buffer> {
   try {
-    yield* unsealLines(file, parseKeys(decodeText(readFileSync(keyFile))));
+    yield* unsealLines(file, parseKeys(decodeText(readWholeFile(keyFile))));
   } catch (error) {
     throw usageError(`cannot unseal ${file} with ${keyFile}: ${(error as Error).message}`);
   }

@@ -1,7 +1,12 @@
 import { createPrivateKey } from "node:crypto";
-import { readFileSync } from "node:fs";
 
-import { certificatesIn, decodeText, readPem, readPrivateKey } from "@meridian/input";
+import {
+  certificatesIn,
+  decodeText,
+  readPem,
+  readPrivateKey,
+  readWholeFile,
+} from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
 import type { Channel, ChannelOptions, ClientTls } from "@meridian/transport";
 
@@ -64,7 +69,7 @@ export function chooseToken(file: string | undefined): void {
   const read = (): string => {
     let text: string;
     try {
-      text = decodeText(readFileSync(file)).trim();
+      text = decodeText(readWholeFile(file)).trim();
     } catch (error) {
       throw usageError(`cannot read ${file}: ${(error as Error).message}`);
     }

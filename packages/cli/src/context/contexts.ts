@@ -1,8 +1,14 @@
-import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 
-import { decodeText, makeDirectory, nearest, parseJson, replaceFile } from "@meridian/input";
+import {
+  decodeText,
+  makeDirectory,
+  nearest,
+  parseJson,
+  readWholeFile,
+  replaceFile,
+} from "@meridian/input";
 
 import type { CallerFiles } from "../connection/certificates.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -47,7 +53,7 @@ export function readContexts(file: string | undefined = contextsFile()): Context
   if (file === undefined) return { contexts: {} };
   let text: string;
   try {
-    text = decodeText(readFileSync(file));
+    text = decodeText(readWholeFile(file));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return { contexts: {} };
     throw usageError(`cannot read ${file}: ${(error as Error).message}`);

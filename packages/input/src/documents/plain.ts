@@ -1,4 +1,4 @@
-import { doubledKey } from "../text/json.ts";
+import { doubledKey, isTooDeep } from "../text/json.ts";
 
 /**
  * Parses the YAML subset used by generated files: comment lines followed by a JSON object. Returns
@@ -8,7 +8,7 @@ import { doubledKey } from "../text/json.ts";
  */
 export function plainValue(text: string): unknown {
   const body = text.replace(/^(?:#[^\n]*\n)*/, "");
-  if (!body.startsWith("{")) return undefined;
+  if (!body.startsWith("{") || isTooDeep(body)) return undefined;
   try {
     const value: unknown = JSON.parse(body);
     return doubledKey(body) === undefined ? value : undefined;

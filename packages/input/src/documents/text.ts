@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-
+import { readWholeFile } from "../files/whole-file.ts";
 import { decodeText, EncodingError } from "../text/encoding.ts";
 import { ConfigError } from "./problem.ts";
 
@@ -10,7 +9,7 @@ import { ConfigError } from "./problem.ts";
  */
 export function readText(file: string, advice = ""): string {
   try {
-    return decodeText(readFileSync(file)).replaceAll(/\r(?!\n)/g, "\n");
+    return decodeText(readWholeFile(file)).replaceAll(/\r(?!\n)/g, "\n");
   } catch (cause) {
     if (cause instanceof EncodingError) {
       const { line, column, message } = cause;

@@ -1,8 +1,14 @@
 import type { Document, YAMLError } from "yaml";
 
+import { depthMax } from "../text/json.ts";
 import { ConfigError, type Problem } from "./problem.ts";
 import { syntaxAdvice } from "./syntax-advice.ts";
 import { yaml } from "./yaml.ts";
+
+/** The parser takes a hundred times the memory of its text. A file of 1,000 zones has 200 KB. */
+const textBytesMax = 1024 * 1024;
+/** How often aliases may repeat a value, also through other aliases. */
+const maxAliasCount = 1_000;
 
 /** A parsed YAML document with source positions. */
 export interface YamlSource {
@@ -14,9 +20,10 @@ export interface YamlSource {
 
 /**
  * Parses a file's YAML text, with support for merge keys (`<<`).
- * @throws {ConfigError} if the text is invalid, is empty or refers to an undefined anchor.
+ * @throws {ConfigError} if the text is invalid, is empty, or exceeds a limit.
  */
 export function parseYaml(file: string, text: string): YamlSource {
+  checkSize(file, text);
   const { LineCounter, parseDocument } = yaml();
   const counter = new LineCounter();
   const document = parseDocument(text, { lineCounter: counter, prettyErrors: false, merge: true });
@@ -35,7 +42,32 @@ export function parseYaml(file: string, text: string): YamlSource {
     const message = `${loose.name} is an undefined alias; put text that begins with * in quotes`;
     throw new ConfigError(file, [{ ...place(loose.offset), path: "", message }]);
   }
-  return { document, value: document.toJS(), place };
+  try {
+    return { document, value: document.toJS({ maxAliasCount }), place };
+  } catch (cause) {
+    const message =
+      cause instanceof ReferenceError
+        ? `aliases repeat a value more than ${maxAliasCount} times`
+        : (cause as Error).message;
+    throw new ConfigError(file, [{ line: 0, column: 0, path: "", message }], { cause });
+  }
+}
+
+/** Refuses a text that is too long or too deep, before a document is built of it. */
+function checkSize(file: string, text: string): void {
+  const refusal = (line: number, message: string): ConfigError =>
+    new ConfigError(file, [{ line, column: Math.min(line, 1), path: "", message }]);
+  if (Buffer.byteLength(text) > textBytesMax)
+    throw refusal(0, `the file exceeds the limit of ${textBytesMax / 2 ** 20} MiB`);
+  const { Lexer, Parser } = yaml();
+  const parser = new Parser();
+  for (const lexeme of new Lexer().lex(text)) {
+    Array.from(parser.next(lexeme));
+    // The stack also holds the document and the present value.
+    if (parser.stack.length <= depthMax + 2) continue;
+    const line = text.slice(0, parser.offset).split("\n").length;
+    throw refusal(line, `nested more than ${depthMax} levels deep`);
+  }
 }
 
 /**

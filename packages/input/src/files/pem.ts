@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 
 import { InputError } from "../errors.ts";
+import { readWholeFile } from "./whole-file.ts";
 
 /**
  * Reads a PEM file with certificates, in a form that OpenSSL accepts.
@@ -50,7 +50,7 @@ export function* certificatesIn(pem: Buffer, file: string): Generator<X509Certif
 /** OpenSSL finds a marker only at the start of a line, which `cat` and Windows do not ensure. */
 function read(file: string): Buffer {
   try {
-    const text = readFileSync(file, "utf8").replaceAll("\u{feff}", "");
+    const text = readWholeFile(file).toString().replaceAll("\u{feff}", "");
     const blocks = text.slice(Math.max(0, text.indexOf("-----BEGIN ")));
     return Buffer.from(blocks.replaceAll(/(?<=-----) *(?=-----BEGIN )/g, "\n"));
   } catch (error) {

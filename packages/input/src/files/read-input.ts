@@ -1,14 +1,9 @@
-import { readFile } from "node:fs/promises";
-
 import { InputError, OperatorError } from "../errors.ts";
 import { decodeText, EncodingError } from "../text/encoding.ts";
+import { inputBytesMax, readWholeFile } from "./whole-file.ts";
 
 /** The file argument that denotes stdin. */
 export const stdinMark = "-";
-/**
- * Size limit for stdin. It is far above the default 1 MiB znode limit, which the server enforces.
- */
-const inputBytesMax = 64 * 1024 * 1024;
 
 /**
  * Reads a text file, or stdin if `file` is `-` or undefined.
@@ -16,16 +11,16 @@ const inputBytesMax = 64 * 1024 * 1024;
  */
 export async function readInput(file: string | undefined): Promise<string> {
   if (file === undefined || file === stdinMark) return textOf("stdin", await readStdin());
-  return textOf(file, await bytesOf(file));
+  return textOf(file, bytesOf(file));
 }
 
 /**
  * Reads a file as bytes.
  * @throws {InputError} if it is unreadable.
  */
-async function bytesOf(file: string): Promise<Uint8Array> {
+function bytesOf(file: string): Uint8Array {
   try {
-    return await readFile(file);
+    return readWholeFile(file);
   } catch (error) {
     throw new InputError(`${file} cannot be read: ${(error as Error).message}`);
   }

@@ -1,9 +1,13 @@
+/** Maximum nesting of JSON and YAML. What walks a deeper value could exhaust the stack. */
+export const depthMax = 256;
+
 /**
  * Parses JSON strictly. Rejects duplicate keys, of which `JSON.parse` keeps the last, and lone
  * surrogates, which would be corrupted when stored.
  * @throws {SyntaxError} with a description of the problem.
  */
 export function parseJson(text: string): unknown {
+  if (isTooDeep(text)) throw new SyntaxError(`nested more than ${depthMax} levels deep`);
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -15,6 +19,18 @@ export function parseJson(text: string): unknown {
   const broken = brokenText(value);
   if (broken === undefined) return value;
   throw new SyntaxError(`unpaired surrogate in ${JSON.stringify(broken)}`);
+}
+
+/** Whether JSON, valid or not, is nested more deeply than `depthMax`. */
+export function isTooDeep(json: string): boolean {
+  let depth = 0;
+  for (let index = 0; index < json.length && depth <= depthMax; index += 1) {
+    const letter = json[index];
+    if (letter === "{" || letter === "[") depth += 1;
+    else if (letter === "}" || letter === "]") depth -= 1;
+    else if (letter === '"') index = endOfString(json, index) - 1;
+  }
+  return depth > depthMax;
 }
 
 /** Describes a JSON syntax error and its position. */

@@ -1,6 +1,4 @@
-import { readFileSync } from "node:fs";
-
-import { decodeText, InputError } from "@meridian/input";
+import { decodeText, InputError, readWholeFile } from "@meridian/input";
 import { Cipher } from "@meridian/storage";
 import type { Services } from "@meridian/transport";
 
@@ -14,7 +12,7 @@ export async function cipherOf({ node, encryption }: NodeConfig): Promise<Cipher
   if (encryption === undefined) return undefined;
   const { parseKeys } = await import("@meridian/backup");
   try {
-    return new Cipher(parseKeys(decodeText(readFileSync(encryption.keys))));
+    return new Cipher(parseKeys(decodeText(readWholeFile(encryption.keys))));
   } catch (error) {
     const advice = "create one with `meridian certs key FILE`";
     const what = `encryption.keys: ${encryption.keys}: ${(error as Error).message}`;
