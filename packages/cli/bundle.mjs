@@ -44,7 +44,7 @@ const requireBanner = {
 };
 
 /** Directories that libraries read at runtime. They are copied next to the bundle. */
-const filesOfLibraries = { "classic-level": "prebuilds", "@grpc/reflection": "build/proto" };
+const filesOfLibraries = { "classic-level": "prebuilds" };
 
 /** Every process parses the whole command, so a large library that few need has its own file. */
 const apart = { name: "@aws-sdk/client-s3", file: "s3.cjs" };
@@ -149,7 +149,6 @@ async function bundleCommand(build) {
     outfile: join(out, "meridian.cjs"),
     plugins: [
       placesOfSources("require('node:url').pathToFileURL(__filename).href"),
-      reflectionProtos(),
       libraryApart(),
       patternsAsText(),
     ],
@@ -195,18 +194,6 @@ function patternsAsText() {
         const supported = { "regexp-sticky-and-unicode-flags": false };
         const { code } = await esbuild.transform(readFileSync(path), { supported });
         return { contents: code };
-      });
-    },
-  };
-}
-
-/** Makes the reflection library look for its .proto files next to the bundle. */
-function reflectionProtos() {
-  return {
-    name: "reflection-protos",
-    setup({ onLoad }) {
-      onLoad({ filter: /@grpc[\\/]reflection[\\/].*\.js$/ }, ({ path }) => {
-        return { contents: readFileSync(path, "utf8").replaceAll("../../proto/", "proto/") };
       });
     },
   };

@@ -1,7 +1,14 @@
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import grpc from "@grpc/grpc-js";
-import { fromJSON } from "@grpc/proto-loader";
-import { HealthCheckResponse, HealthService, ServingStatus } from "@meridian/wire";
-import { PROTOS } from "@meridian/wire/protos";
+import { loadFileDescriptorSetFromBuffer, loadSync } from "@grpc/proto-loader";
+import {
+  HealthCheckResponse,
+  HealthListResponse,
+  HealthService,
+  ServingStatus,
+} from "@meridian/wire";
+import protobuf from "protobufjs";
 import { afterEach, describe, expect, test } from "vitest";
 import { serve, type Server } from "../src/index.ts";
 import { echo } from "./networks.ts";
@@ -41,6 +48,18 @@ describe("the health service", () => {
     expect(await check("meridian.v1.Peer")).toBe(grpc.status.NOT_FOUND);
   });
 
+  test("lists the status of all services", async () => {
+    const { server, client } = await start();
+    server.setServing(true);
+    const { promise, resolve } = Promise.withResolvers<Buffer | undefined>();
+    const path = "/grpc.health.v1.Health/List";
+    client.makeUnaryRequest(path, asIs, asIs, Buffer.alloc(0), (_, answer) => resolve(answer));
+    const { statuses } = HealthListResponse.decode((await promise) ?? Buffer.alloc(0));
+    const value = { status: ServingStatus.SERVING };
+    expect(statuses).toContainEqual({ key: "", value });
+    expect(statuses).toContainEqual({ key: "meridian.v1.Coordination", value });
+  });
+
   test("reports every change to watchers", async () => {
     const { server, client } = await start();
     const { path } = HealthService.watch;
@@ -77,9 +96,47 @@ describe("server reflection", () => {
     call.end();
   });
 
-  test("describes a protocol that tools can load", () => {
-    const definition = fromJSON(PROTOS as never);
-    expect(Object.keys(definition)).toContain("meridian.v1.Coordination");
-    expect(Object.keys(definition)).toContain("grpc.health.v1.Health");
+  test.each([
+    ["meridian.v1.Admin.PutZone", "meridian.v1.Admin"],
+    ["grpc.health.v1.Health", "grpc.health.v1.Health"],
+    ["google.rpc.ErrorInfo", "google.rpc.ErrorInfo"],
+    ["google.rpc.RetryInfo", "google.protobuf.Duration"],
+  ])("describes %s with all that a tool needs to load it", async (symbol, needed) => {
+    const answer = await reflect({ fileContainingSymbol: symbol });
+    expect(answer).toMatchObject({ originalRequest: { fileContainingSymbol: symbol } });
+    const set = new protobuf.Writer();
+    for (const file of answer.fileDescriptorResponse?.fileDescriptorProto ?? [])
+      set.uint32(10).bytes(file);
+    const definition = loadFileDescriptorSetFromBuffer(Buffer.from(set.finish()));
+    expect(Object.keys(definition)).toContain(needed);
+  });
+
+  test("finds a file by its name, and says what it does not have", async () => {
+    const file = await reflect({ fileByFilename: "meridian/v1/common.proto" });
+    expect(file.fileDescriptorResponse?.fileDescriptorProto).toHaveLength(1);
+    const unknown = [
+      { fileByFilename: "other.proto" },
+      { fileContainingSymbol: "meridian.v1.Administration" },
+      { allExtensionNumbersOfType: "meridian.v1.Stat" },
+      { fileContainingExtension: { containingType: "meridian.v1.Stat", extensionNumber: 1 } },
+    ];
+    for (const request of unknown)
+      expect(await reflect(request)).toMatchObject({ errorResponse: { errorCode: 5 } });
   });
 });
+
+interface Reflected {
+  readonly fileDescriptorResponse?: { readonly fileDescriptorProto: readonly Buffer[] };
+}
+
+/** Asks a new server, by gRPC's own definition of reflection. */
+async function reflect(request: object): Promise<Reflected> {
+  const library = createRequire(import.meta.url).resolve("@grpc/reflection/package.json");
+  const proto = join(dirname(library), "build/proto/grpc/reflection/v1/reflection.proto");
+  const service = loadSync(proto)["grpc.reflection.v1.ServerReflection"] as grpc.ServiceDefinition;
+  const method = service["ServerReflectionInfo"] as grpc.MethodDefinition<object, Reflected>;
+  const { client } = await start();
+  const { path, requestSerialize, responseDeserialize } = method;
+  const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+  return ((await call.end(request).toArray()) as Reflected[])[0] ?? {};
+}

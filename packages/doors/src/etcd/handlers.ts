@@ -8,6 +8,7 @@ import { caughtUpStream } from "./calls/caught-up-stream.ts";
 import type { LeaderStreams } from "./calls/leader-streams.ts";
 import type { EtcdCall } from "./calls/meaning.ts";
 import { ClusterService } from "./cluster/cluster.ts";
+import { checkHealth, listHealth, watchHealth } from "./cluster/health.ts";
 import { MaintenanceService } from "./cluster/maintenance.ts";
 import type { Members } from "./cluster/members.ts";
 import { KeyValueService } from "./kv/kv.ts";
@@ -96,6 +97,7 @@ export function handlersOf(parts: ServiceParts): TurnHandlers {
     "Watch/Watch": (call) => hub.accept(call, calls),
     "Lease/LeaseKeepAlive": lease.keepAlive.bind(lease),
     "Maintenance/Snapshot": (call) => snapshots.serve(call),
+    "grpc.health.v1.Health/Watch": watchHealth,
   };
   const handlers = {
     unary: byPath(unary, (name, handler) => {
@@ -231,7 +233,8 @@ function clusterHandlers(
     "Cluster/MemberUpdate": cluster.refuse.bind(cluster),
     "Cluster/MemberPromote": cluster.refuse.bind(cluster),
     "Maintenance/Status": maintenance.status.bind(maintenance),
-    "grpc.health.v1.Health/Check": maintenance.health.bind(maintenance),
+    "grpc.health.v1.Health/Check": checkHealth,
+    "grpc.health.v1.Health/List": listHealth,
     "Maintenance/Alarm": maintenance.alarm.bind(maintenance),
     "Maintenance/Defragment": maintenance.defragment.bind(maintenance),
     "Maintenance/Downgrade": maintenance.downgrade.bind(maintenance),

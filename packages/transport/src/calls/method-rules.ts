@@ -191,6 +191,7 @@ export const methodRules: MethodRules = {
   },
   HealthService: {
     check: forClients(report, callKinds.probe),
+    list: forClients(report, callKinds.probe),
     watch: forClients(report, callKinds.stream),
   },
 };

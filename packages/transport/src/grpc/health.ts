@@ -37,8 +37,12 @@ export class Health {
       if (this.#services.has(name)) return { status: this.#status() };
       throw new MeridianError("NO_NODE", `unknown service "${name}"`);
     });
+    const list = unaryCall(HealthService.list, () => {
+      const value = { status: this.#status() };
+      return { statuses: Array.from(this.#services, (key) => ({ key, value })) };
+    });
     const watch = (call: ServerWritableStream<Buffer, Buffer>): void => this.#watch(call);
-    return service(HealthService, [check], { watch }, serving);
+    return service(HealthService, [check, list], { watch }, serving);
   }
 
   #status(): ServingStatus {

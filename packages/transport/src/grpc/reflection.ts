@@ -1,11 +1,17 @@
 import type {
-  MethodDefinition,
-  Server,
   ServerDuplexStream,
   ServiceDefinition,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { MeridianError } from "@meridian/wire";
+import {
+  type Encodable,
+  type IReflectionRequest,
+  type IReflectionResponse,
+  MeridianError,
+  ReflectionRequest,
+  ReflectionResponse,
+} from "@meridian/wire";
+import type { ProtoFile } from "@meridian/wire/protos";
 import { requestCost } from "../flow.ts";
 import { chargeOf } from "./charges/call-charge.ts";
 import { definitionOf } from "./definition.ts";
@@ -22,72 +28,64 @@ export const reflectionPaths: readonly string[] = [
   "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
 ];
 
-/** The handler that @grpc/reflection would add to a server for one of the paths. */
-interface Reflection {
-  readonly definition: MethodDefinition<object, object>;
-  readonly handle: (stream: object) => void;
+/** What reflection tells of a server. */
+interface Described {
+  readonly services: readonly string[];
+  readonly files: readonly ProtoFile[];
 }
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
 
 /**
- * Adds server reflection through `add`, for tools like grpcurl. The libraries and the protocol
- * descriptors are loaded on the first request, because they use more memory than the rest of the
- * server and most nodes never need them.
+ * Adds server reflection through `add`, for tools like grpcurl. The descriptors are generated
+ * ahead, because @grpc/reflection builds them in one step that is as long as an election timeout.
+ * They are loaded on the first request, since most nodes never need them.
  */
 export function addReflection(
   add: (definition: ServiceDefinition, handlers: UntypedServiceImplementation) => void,
   services: readonly string[],
 ): void {
-  let loading: Promise<ReadonlyMap<string, Reflection>> | undefined;
+  const handle = (call: Call): void => {
+    import("@meridian/wire/protos").then(
+      ({ PROTO_FILES: files }) => serve(call, { services, files }),
+      (error: unknown) => call.emit("error", error),
+    );
+  };
   for (const path of reflectionPaths) {
-    const handle = (call: Call): void => {
-      loading ??= load(services);
-      loading.then(
-        (found) => answer(call, found.get(path)),
-        (error: unknown) => call.emit("error", error),
-      );
-    };
     const info = { path, requestStream: true, responseStream: true };
     add(definitionOf({ info }), { info: handle });
   }
 }
 
-async function load(services: readonly string[]): Promise<ReadonlyMap<string, Reflection>> {
-  const [{ ReflectionService }, { fromJSON }, { PROTOS }] = await Promise.all([
-    import("@grpc/reflection"),
-    import("@grpc/proto-loader"),
-    import("@meridian/wire/protos"),
-  ]);
-  const found = new Map<string, Reflection>();
-  const collector = {
-    addService(methods: ServiceDefinition, handlers: Record<string, Reflection["handle"]>): void {
-      for (const [name, method] of Object.entries(methods)) {
-        const handle = handlers[name];
-        if (handle !== undefined) found.set(method.path, { definition: method, handle });
-      }
-    },
-  };
-  const service = new ReflectionService(fromJSON(PROTOS), { services: [...services] });
-  service.addToServer(collector as unknown as Pick<Server, "addService">);
-  return found;
+function answerTo(
+  request: IReflectionRequest,
+  { services, files }: Described,
+): Encodable<IReflectionResponse> {
+  const { fileByFilename: name, fileContainingSymbol: symbol } = request;
+  if (request.fileContainingExtension.length > 0 || request.allExtensionNumbersOfType !== "")
+    return notFound("the protocol has no extensions");
+  if (name === "" && symbol === "")
+    return { services: { services: services.map((each) => ({ name: each })) } };
+  // A method or a field is in the file of its service or message.
+  const declares = (outer: string): boolean => `${symbol}.`.startsWith(`${outer}.`);
+  const file = files.find((it) => it.name === name || it.symbols.some(declares));
+  if (file === undefined) return notFound(`the protocol has no ${name || symbol}`);
+  const needed = new Set([file]);
+  for (const { imports } of needed)
+    for (const other of files) if (imports.includes(other.name)) needed.add(other);
+  return { files: { descriptors: [...needed].map((it) => Buffer.from(it.descriptor, "base64")) } };
 }
 
-/** Connects the library's handler to a call whose messages are raw bytes. */
-function answer(call: Call, reflection: Reflection | undefined): void {
-  if (reflection === undefined) {
-    call.emit("error", new Error("not known to the reflection library"));
-    return;
-  }
+/** gRPC's status NOT_FOUND. */
+function notFound(message: string): Encodable<IReflectionResponse> {
+  return { error: { code: 5, message } };
+}
+
+/** Answers the requests of a call, each in its caller's turn. */
+function serve(call: Call, described: Described): void {
   if (call.cancelled) return;
-  const { requestDeserialize, responseSerialize } = reflection.definition;
   const bytes = new ServerBytes(call, requestBytesMax);
   const charge = chargeOf(call);
-  const listeners = new Map<string, (request?: object) => void>();
-  reflection.handle({
-    on: (event: string, listener: (request?: object) => void) => listeners.set(event, listener),
-    write: (response: object) => bytes.write(responseSerialize(response)),
-  });
   /** Requests that wait for their turn, or for the client to read the last answer. */
   const requests: Buffer[] = [];
   let isBusy = false;
@@ -96,7 +94,9 @@ function answer(call: Call, reflection: Reflection | undefined): void {
     const request = charge?.isOver === true ? undefined : requests.shift();
     if (request === undefined) return;
     try {
-      listeners.get("data")?.(requestDeserialize(request));
+      const asked = ReflectionRequest.decode(request);
+      const echo = { validHost: asked.host, originalRequest: request };
+      bytes.write(ReflectionResponse.encode({ ...echo, ...answerTo(asked, described) }));
     } catch {
       bytes.abort(new MeridianError("BAD_ARGUMENTS", "expected a ServerReflectionRequest"));
     }

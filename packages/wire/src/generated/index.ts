@@ -885,8 +885,28 @@ export {
   type IHealthCheckRequest,
   HealthCheckResponse,
   type IHealthCheckResponse,
+  HealthListRequest,
+  type IHealthListRequest,
+  HealthListResponse,
+  type IHealthListResponse,
+  HealthListEntry,
+  type IHealthListEntry,
   HealthService,
 } from "./grpc-health.ts";
+export {
+  ReflectionRequest,
+  type IReflectionRequest,
+  ReflectionResponse,
+  type IReflectionResponse,
+  ReflectionFiles,
+  type IReflectionFiles,
+  ReflectionServices,
+  type IReflectionServices,
+  ReflectionName,
+  type IReflectionName,
+  ReflectionError,
+  type IReflectionError,
+} from "./grpc-reflection.ts";
 export {
   RpcStatus,
   type IRpcStatus,

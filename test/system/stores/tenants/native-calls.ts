@@ -114,6 +114,7 @@ const answering = [
   ...["OpenSession", "KeepAlive", "CloseSession"].map((it) => `Recipes/${it}`),
   "Coordination/Sync",
   "Health/Check",
+  "Health/List",
   "Health/Watch",
 ];
 

@@ -201,6 +201,8 @@ const open = new Set<string>([
   "Auth/Authenticate",
   "Watch/Watch",
   "grpc.health.v1.Health/Check",
+  "grpc.health.v1.Health/List",
+  "grpc.health.v1.Health/Watch",
   "meridian.door.Turns/Withdraw",
 ] satisfies CallName[]);
 

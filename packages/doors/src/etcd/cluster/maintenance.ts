@@ -3,7 +3,7 @@ import { AnswerSize, makeRoom } from "../kv/range.ts";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
-import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
+import { refusal, unsupported } from "../protocol/status.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
@@ -53,12 +53,6 @@ export class MaintenanceService {
       errors,
       isLearner: learners.includes(place.node),
     };
-  }
-
-  /** gRPC's health check. A member that has data is serving, even without a leader. */
-  health({ service }: { readonly service: string }): object {
-    if (service !== "") throw new EtcdError(StatusCode.NOT_FOUND, "unknown service");
-    return { status: 1 };
   }
 
   /** Reports NOSPACE while writes that add data are rejected. The alarm ends by itself. */

@@ -15,7 +15,7 @@ export type UnaryName =
   | `Cluster/Member${"List" | "Add" | "Remove" | "Update" | "Promote"}`
   | `Maintenance/${"Alarm" | "Downgrade" | "Defragment" | "Status" | "Hash" | "HashKV"}`
   | "Maintenance/MoveLeader"
-  | "grpc.health.v1.Health/Check";
+  | `grpc.health.v1.Health/${"Check" | "List"}`;
 
 /** The name of a method with a stream of responses. */
 export type StreamName =
@@ -23,7 +23,8 @@ export type StreamName =
   | "Watch/Watch"
   | "Lease/LeaseKeepAlive"
   | "v3electionpb.Election/Observe"
-  | "Maintenance/Snapshot";
+  | "Maintenance/Snapshot"
+  | "grpc.health.v1.Health/Watch";
 
 /** The name of a method, or of a request on a stream that is judged by itself. */
 export type CallName = UnaryName | StreamName | "Watch/Create";
@@ -103,6 +104,7 @@ const unary: Readonly<Record<UnaryName, EtcdRule>> = {
   "Maintenance/HashKV": read,
   "Maintenance/MoveLeader": { effect: "steps", proof: "leader", resend: "never" },
   "grpc.health.v1.Health/Check": { ...report, isFree: true },
+  "grpc.health.v1.Health/List": { ...report, isFree: true },
 };
 
 const streams: Readonly<Record<StreamName, EtcdRule>> = {
@@ -111,6 +113,7 @@ const streams: Readonly<Record<StreamName, EtcdRule>> = {
   "Lease/LeaseKeepAlive": { ...write, resend: "freely", isFree: true, isVital: true },
   "v3electionpb.Election/Observe": read,
   "Maintenance/Snapshot": read,
+  "grpc.health.v1.Health/Watch": report,
 };
 
 /** One row for each method. A handler does not compile without its row, nor a row without one. */

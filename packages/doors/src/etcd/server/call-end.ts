@@ -12,18 +12,28 @@ const unitsMs: Readonly<Record<string, number>> = {
 };
 /** Node.js runs a timer with a longer delay at once. */
 const delayMsMax = 2 ** 31 - 1;
+/** The longest timeout that gRPC can express. The gateway takes a longer one for none. */
+const timeoutMsMax = 1e8 * 3_600_000;
 
 /**
- * The time that a `grpc-timeout` header leaves a call; Infinity without the header.
+ * The time that a `grpc-timeout` header leaves a call; Infinity without the header. gRPC allows
+ * eight digits, and etcd's gateway those of any 64-bit integer.
  * @throws {EtcdError} with `code` if the header is malformed.
  */
-export function timeoutMsOf(header: string | readonly string[] | undefined, code: number): number {
+export function timeoutMsOf(
+  header: string | readonly string[] | undefined,
+  code: number,
+  digitsMax: number = 8,
+): number {
   if (header === undefined) return Infinity;
-  const [, count, unit = ""] = /^(\d{1,8})([HMSmun])$/.exec(String(header)) ?? [];
+  const [, count = "", unit = ""] = /^(\d+)([HMSmun])$/.exec(String(header)) ?? [];
   const unitMs = unitsMs[unit];
-  if (unitMs !== undefined) return Number(count) * unitMs;
-  const form = "expected up to eight digits and one of H, M, S, m, u and n";
-  throw new EtcdError(code, `malformed grpc-timeout: ${form}`);
+  if (unitMs === undefined || count.length > digitsMax) {
+    const form = `expected up to ${digitsMax} digits and one of H, M, S, m, u and n`;
+    throw new EtcdError(code, `malformed grpc-timeout: ${form}`);
+  }
+  const timeoutMs = Number(count) * unitMs;
+  return timeoutMs < timeoutMsMax ? timeoutMs : Infinity;
 }
 
 /** The error for a call whose deadline has passed. A write may still take effect. */

@@ -430,7 +430,7 @@ class HttpCaller extends CallEnd implements Caller {
     client: Client,
     { admission, clock }: GatedBounds,
   ) {
-    super(clock, timeoutMsOf(headers["grpc-timeout"], StatusCode.INVALID_ARGUMENT));
+    super(clock, timeoutMsOf(headers["grpc-timeout"], StatusCode.INVALID_ARGUMENT, 19));
     this.#response = response;
     this.flow = admission.flow(this);
     this.address = client.address;

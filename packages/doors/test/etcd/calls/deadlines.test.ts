@@ -66,6 +66,12 @@ test("a deadline beyond the range of a timer ends no call", async () => {
   expect(await clientWith("99999999H").call("KV/Put", { key: name })).toMatchObject({ ok: true });
 });
 
+test("the gateway takes a timeout of more than eight digits, as etcd's does", async () => {
+  const { post } = await heldLock();
+  for (const timeout of ["600000000u", "9223372036854775807H"])
+    expect((await post("kv/put", { key: name }, timeout)).status).toBe(200);
+});
+
 test.for([
   ["2H", 7_200_000],
   ["3M", 180_000],
