@@ -85,11 +85,11 @@ function notFound(message: string): Encodable<IReflectionResponse> {
 function serve(call: Call, described: Described): void {
   if (call.cancelled) return;
   const bytes = new ServerBytes(call, requestBytesMax);
+  bytes.holdsEnd = true;
   const charge = chargeOf(call);
   /** Requests that wait for their turn, or for the client to read the last answer. */
   const requests: Buffer[] = [];
   let isBusy = false;
-  let hasEnded = false;
   const step = (): void => {
     const request = charge?.isOver === true ? undefined : requests.shift();
     if (request === undefined) return;
@@ -105,7 +105,7 @@ function serve(call: Call, described: Described): void {
   const next = (): void => {
     isBusy = requests.length > 0;
     bytes.hold(isBusy);
-    if (!isBusy) return hasEnded ? bytes.end() : charge?.setOutput(0);
+    if (!isBusy) return charge?.setOutput(0);
     if (charge === undefined) step();
     else charge.flow.run(requestCost, step);
   };
@@ -117,8 +117,7 @@ function serve(call: Call, described: Described): void {
     },
     drained: next,
     ended(error) {
-      hasEnded = error === undefined;
-      if (hasEnded && !isBusy) bytes.end();
+      if (error === undefined) bytes.end();
     },
   });
 }

@@ -27,6 +27,8 @@ export class ServerBytes implements ByteStream {
   /** A compressed message and all that has arrived behind it. Nothing is read meanwhile. */
   readonly #backlog: (() => void)[] = [];
   #isQueued = false;
+  /** Whether the end of the input waits while that is held. Nothing can be sent after the end. */
+  holdsEnd = false;
 
   constructor(
     call: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>,
@@ -70,7 +72,8 @@ export class ServerBytes implements ByteStream {
     if (!("read" in this.#call)) return;
     // A client that cancels first signals the end of its messages, just as it would on success.
     this.#internals.stream.once("end", () => {
-      if (this.#backlog.length > 0) this.#backlog.push(() => this.#end(undefined));
+      const waits = this.#backlog.length > 0 || (this.holdsEnd && this.#isHeld);
+      if (waits) this.#backlog.push(() => this.#end(undefined));
       else this.#end(undefined);
     });
     this.#messages.read();
