@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { chargeOutput, guardPort, httpPortRules } from "../../src/index.ts";
 import { ledgered } from "../input/ledgered.ts";
 
-test("a page counts in the ledger until its connection closes, and ends it if it does not fit", async () => {
+test("a page counts until its connection closes, and ends it if it does not fit", async () => {
   const server = createServer((socket) => server.emit("accepted", socket));
   guardPort(server, httpPortRules, ledgered({ connections: 10, output: 1_000 }));
   await once(server.listen(0, "127.0.0.1"), "listening");
