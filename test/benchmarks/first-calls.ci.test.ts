@@ -10,15 +10,15 @@ import { frameOf, methodRules, openChannel } from "@meridian/transport";
 import * as wire from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 
-import { loadMethods } from "../../packages/doors/src/etcd/protocol/protocol.ts";
-import { reflectionPaths } from "../../packages/transport/src/grpc/reflection.ts";
+import { loadMethods } from "@meridian/doors/parsers";
+import { reflectionPaths } from "@meridian/transport/parsers";
 import { adminSamples } from "../system/admin-api/samples.ts";
 import { Cluster, type Server } from "../system/support/cluster.ts";
 import { until } from "../system/support/condition.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
 import { loaders } from "./counts/child.ts";
 
-/** A node runs about 5,000 cold calls in a millisecond. */
+/** About twice what the first store takes, which compiles the protocol of etcd. */
 const callsMax = 250_000;
 
 test("no first call holds the event loop for long", async () => {

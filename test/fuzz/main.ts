@@ -6,7 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { Argument, Command } from "commander";
 import { inputOf } from "./mutation.ts";
-import { type TargetName, targets } from "./target.ts";
+import { type TargetName, targets } from "./targets.ts";
 import type { Finding, Job } from "./worker.ts";
 
 type Options = Readonly<Record<"seconds" | "seed" | "inputMs" | "memoryMb", number>>;

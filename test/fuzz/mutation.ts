@@ -1,4 +1,4 @@
-import { randomOf } from "../../packages/serving/test/harness/random.ts";
+import { randomOf } from "@meridian/serving/harness";
 import type { Target } from "./target.ts";
 
 /** What a mutation draws from. */

@@ -12,17 +12,6 @@ export interface Target {
   readonly parse: (input: Buffer) => boolean | Promise<boolean>;
 }
 
-/** Loads each target. */
-export const targets = {
-  jute: async () => (await import("./targets/jute.ts")).jute(),
-  json: async () => (await import("./targets/json.ts")).json(),
-  grpc: async () => (await import("./targets/grpc.ts")).grpc(),
-  backup: async () => (await import("./targets/backup.ts")).backup(),
-  bbolt: async () => (await import("./targets/bbolt.ts")).bbolt(),
-} satisfies Record<string, () => Promise<Target>>;
-
-export type TargetName = keyof typeof targets;
-
 const messageLengthMax = 1_000;
 
 /** Returns false for a proper refusal. Throws any other error, and one that quotes its input. */

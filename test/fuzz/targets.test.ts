@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { inputOf } from "./mutation.ts";
-import { targets } from "./target.ts";
+import { targets } from "./targets.ts";
 
 test.each(Object.entries(targets))("%s accepts or refuses its first inputs", async (_, load) => {
   const target = await load();

@@ -1,7 +1,7 @@
 /** Parses one input after another, until `main.ts` ends the thread. */
 import { parentPort, workerData } from "node:worker_threads";
 import { inputOf } from "./mutation.ts";
-import { type TargetName, targets } from "./target.ts";
+import { type TargetName, targets } from "./targets.ts";
 
 /** What a worker is to do. */
 export interface Job {

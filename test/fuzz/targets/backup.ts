@@ -3,17 +3,15 @@ import { openSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { buffer } from "node:stream/consumers";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { digestOf, type Manifest } from "../../../packages/backup/src/archive/format.ts";
-import { OpenFile } from "../../../packages/backup/src/etcd/open-file.ts";
-import { packingOf } from "../../../packages/backup/src/etcd/packings.ts";
+import { BackupMoment, momentsOf, readBackups, stateAt } from "@meridian/backup";
 import {
-  BackupMoment,
-  momentsOf,
-  readBackups,
-  stateAt,
-} from "../../../packages/backup/src/index.ts";
-import { MemoryStore } from "../../../packages/backup/test/memory-store.ts";
-import { hasCode, OperatorError } from "../../../packages/input/src/index.ts";
+  digestOf,
+  type Manifest,
+  MemoryStore,
+  OpenFile,
+  packingOf,
+} from "@meridian/backup/parsers";
+import { hasCode, OperatorError } from "@meridian/input";
 import { jsonWords, refused, type Target } from "../target.ts";
 
 const fixture = "../../compatibility/fixtures/c81346fd-unfinalized.tar.gz";

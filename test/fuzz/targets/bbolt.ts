@@ -1,11 +1,5 @@
-import { contentIn } from "../../../packages/backup/src/etcd/snapshot-content.ts";
-import {
-  BoltReader,
-  ensure,
-  SnapshotDamage,
-} from "../../../packages/backup/src/etcd/bolt-reader.ts";
-import { boltFile } from "../../../packages/doors/src/etcd/snapshot/bolt-file.ts";
-import { etcdBuckets } from "../../../packages/doors/src/etcd/snapshot/etcd-buckets.ts";
+import { BoltReader, contentIn, ensure, SnapshotDamage } from "@meridian/backup/parsers";
+import { boltFile, etcdBuckets } from "@meridian/doors/parsers";
 import { jsonWords, refused, type Target } from "../target.ts";
 
 const pageBytes = 4_096;

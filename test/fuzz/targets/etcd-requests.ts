@@ -1,7 +1,10 @@
-import { checkTxn } from "../../../packages/doors/src/etcd/kv/txn-check.ts";
-import { encode } from "../../../packages/doors/src/etcd/protocol/encode.ts";
-import type { TxnRequest } from "../../../packages/doors/src/etcd/protocol/messages.ts";
-import { loadMethods, type Method } from "../../../packages/doors/src/etcd/protocol/protocol.ts";
+import {
+  checkTxn,
+  encode,
+  loadMethods,
+  type Method,
+  type TxnRequest,
+} from "@meridian/doors/parsers";
 
 const key = "YS9i";
 const put = { key, value: "dmFsdWU=", lease: "7587869753155932941", prev_kv: true };

@@ -2,14 +2,9 @@ import { deepStrictEqual } from "node:assert";
 import { EventEmitter } from "node:events";
 import type { Http2Stream } from "node:http2";
 import { gzipSync } from "node:zlib";
-import { encode } from "../../../packages/doors/src/etcd/protocol/encode.ts";
-import { EtcdError } from "../../../packages/doors/src/etcd/protocol/status.ts";
-import { FrameReader } from "../../../packages/doors/src/etcd/server/frames.ts";
-import { fromJson } from "../../../packages/doors/src/etcd/server/json.ts";
-import { decodeRequest } from "../../../packages/doors/src/etcd/server/request-fields.ts";
-import { frameOf, MessageStream } from "../../../packages/transport/src/grpc/message-stream.ts";
-import { decodeBounded } from "../../../packages/transport/src/streams/framed-stream.ts";
-import { ClientFrame, clientFramePortions, WireError } from "../../../packages/wire/src/index.ts";
+import { decodeRequest, encode, EtcdError, FrameReader, fromJson } from "@meridian/doors/parsers";
+import { decodeBounded, frameOf, MessageStream } from "@meridian/transport/parsers";
+import { ClientFrame, clientFramePortions, WireError } from "@meridian/wire";
 import { chunksOf, refused, type Target } from "../target.ts";
 import { etcdRequests, forward, methodOf } from "./etcd-requests.ts";
 

@@ -1,6 +1,4 @@
-import { EtcdError, StatusCode } from "../../../packages/doors/src/etcd/protocol/status.ts";
-import { fromJson } from "../../../packages/doors/src/etcd/server/json.ts";
-import { JsonValues } from "../../../packages/doors/src/etcd/server/json-values.ts";
+import { EtcdError, fromJson, JsonValues, StatusCode } from "@meridian/doors/parsers";
 import { chunksOf, jsonWords, refused, type Target } from "../target.ts";
 import { etcdRequests, forward, methodOf } from "./etcd-requests.ts";
 

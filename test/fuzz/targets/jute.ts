@@ -1,15 +1,18 @@
 import { deepStrictEqual } from "node:assert";
-import { ClientIdentities } from "../../../packages/doors/src/zookeeper/client-identities.ts";
-import { readGreeting } from "../../../packages/doors/src/zookeeper/handshake.ts";
-import { JuteError, JuteReader } from "../../../packages/doors/src/zookeeper/jute/reader.ts";
-import { JuteWriter } from "../../../packages/doors/src/zookeeper/jute/writer.ts";
-import { PacketReader } from "../../../packages/doors/src/zookeeper/packet-reader.ts";
-import { opcode } from "../../../packages/doors/src/zookeeper/protocol/opcode.ts";
-import { RootedPaths } from "../../../packages/doors/src/zookeeper/rooted-paths.ts";
-import { SystemNodes } from "../../../packages/doors/src/zookeeper/system-nodes.ts";
-import { ruleOfOpcode } from "../../../packages/doors/src/zookeeper/translation/table.ts";
-import { WatchBook } from "../../../packages/doors/src/zookeeper/watch-book.ts";
-import { ClientFrame } from "../../../packages/wire/src/index.ts";
+import {
+  ClientIdentities,
+  JuteError,
+  JuteReader,
+  JuteWriter,
+  opcode,
+  PacketReader,
+  readGreeting,
+  RootedPaths,
+  ruleOfOpcode,
+  SystemNodes,
+  WatchBook,
+} from "@meridian/doors/parsers";
+import { ClientFrame } from "@meridian/wire";
 import { chunksOf, refused, type Target } from "../target.ts";
 
 const bytesMax = 2 ** 20;

@@ -1,0 +1,22 @@
+/** What tests of whole ports and files need of the parsers, as `@meridian/doors/parsers`. */
+export { checkTxn } from "../src/etcd/kv/txn-check.ts";
+export { encode } from "../src/etcd/protocol/encode.ts";
+export { type TxnRequest } from "../src/etcd/protocol/messages.ts";
+export { loadMethods, type Method } from "../src/etcd/protocol/protocol.ts";
+export { EtcdError, StatusCode } from "../src/etcd/protocol/status.ts";
+export { FrameReader } from "../src/etcd/server/frames.ts";
+export { JsonValues } from "../src/etcd/server/json-values.ts";
+export { fromJson } from "../src/etcd/server/json.ts";
+export { decodeRequest } from "../src/etcd/server/request-fields.ts";
+export { boltFile } from "../src/etcd/snapshot/bolt-file.ts";
+export { etcdBuckets } from "../src/etcd/snapshot/etcd-buckets.ts";
+export { ClientIdentities } from "../src/zookeeper/client-identities.ts";
+export { readGreeting } from "../src/zookeeper/handshake.ts";
+export { JuteError, JuteReader } from "../src/zookeeper/jute/reader.ts";
+export { JuteWriter } from "../src/zookeeper/jute/writer.ts";
+export { PacketReader } from "../src/zookeeper/packet-reader.ts";
+export { opcode } from "../src/zookeeper/protocol/opcode.ts";
+export { RootedPaths } from "../src/zookeeper/rooted-paths.ts";
+export { SystemNodes } from "../src/zookeeper/system-nodes.ts";
+export { ruleOfOpcode } from "../src/zookeeper/translation/table.ts";
+export { WatchBook } from "../src/zookeeper/watch-book.ts";
