@@ -39,12 +39,16 @@ export function statJson({ origin, vector, ...stat }: Stat): object {
 }
 
 /** Formats metadata as one `name value` pair per line. */
-export function statText({ origin, vector, ctimeMs, mtimeMs, ...stat }: Stat): string {
+export function statText({ origin, vector, ctimeMs, mtimeMs, former, ...stat }: Stat): string {
   const rows: [string, string | number][] = [
-    ...Object.entries(stat).map(([name, value]): [string, number] => [name, value as number]),
+    ...Object.entries<number>(stat),
     ["ctime", isoTime(ctimeMs)],
     ["mtime", isoTime(mtimeMs)],
   ];
+  if (former !== undefined) {
+    const { czxid, mzxid, pzxid } = former;
+    rows.push(["formerCzxid", czxid], ["formerMzxid", mzxid], ["formerPzxid", pzxid]);
+  }
   if (origin !== "") rows.push(["origin", origin], ["vector", JSON.stringify(vectorJson(vector))]);
   return rows.map(([name, value]) => `${name.padEnd(15)} ${value}\n`).join("");
 }
