@@ -65,7 +65,9 @@ export const generalCodes: CodeGroup = {
       "A restore or a promotion would lose a zone or a later state, or `--restore` was used " +
       "before. The message names the flag that accepts it.",
     INTERNAL: "An unexpected error, which is a bug. The message holds the stack trace to report.",
-    INTERRUPTED: "A signal ended the command before it finished.",
+    INTERRUPTED:
+      "A signal ended the command before it finished. The message says what is left. A command " +
+      "with nothing to cancel ends by that signal, in place of the exit code.",
     IO: "A file, a data directory or a backup location cannot be read or written.",
   },
 };

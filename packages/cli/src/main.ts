@@ -3,6 +3,7 @@ import { CommanderError } from "commander";
 import { usageError } from "./failure/command-error.ts";
 import { exitCodes } from "./failure/exit-code.ts";
 import { failureOf, reportFailure } from "./failure/report.ts";
+import { tellStateOnSignal } from "./failure/state-left.ts";
 import { createProgram } from "./program.ts";
 import { changedArgument } from "./text/arguments.ts";
 
@@ -16,7 +17,10 @@ export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on("error", endWithOutput);
   try {
     refuseChangedArgument(args);
-    await createProgram(output).parseAsync([...args], { from: "user" });
+    using listening = new DisposableStack();
+    await createProgram(output)
+      .hook("preAction", (_, command) => listening.defer(tellStateOnSignal(command)))
+      .parseAsync([...args], { from: "user" });
   } catch (error) {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? exitCodes.ok : exitCodes.usage;

@@ -1,5 +1,6 @@
 /** What a deleted store leaves to the next one, and how a backup brings one back. */
 import { BackupMoment, createBackup, presentStores } from "@meridian/backup";
+import { OperatorError } from "@meridian/input";
 import { refuseOpenedKeys, StoreRestores } from "@meridian/migrate/restore";
 import { expect, test } from "vitest";
 import { memoryStore } from "../zones/backups.ts";
@@ -26,7 +27,7 @@ async function restoreAll(made: Stage, saved: BackupMoment, isInterrupted = fals
     margins: 1,
     async send(name, content, creation) {
       await restore(name, content, creation);
-      if (isInterrupted) throw new Error("interrupted");
+      if (isInterrupted) throw new OperatorError("INTERRUPTED", "interrupted");
     },
     retire: (store) => send("restoreStore", { name: store.name, id: "1", retire: store }),
   });

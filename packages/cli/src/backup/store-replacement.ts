@@ -1,9 +1,11 @@
 import type { KnownStore } from "@meridian/backup";
-import { InputError } from "@meridian/input";
+import { hasCode, InputError } from "@meridian/input";
 import { mayReplace, type StoreRestores } from "@meridian/migrate/restore";
 import { shell } from "@meridian/zones";
 
 import type { DataOptions } from "../data/options.ts";
+import { CommandError } from "../failure/command-error.ts";
+import { partlyRestored } from "../failure/state-left.ts";
 import { check, send } from "../fleet/store-sending.ts";
 import { compactionOf } from "../fleet/store-settings.ts";
 import { tellFaults } from "../fleet/stores.ts";
@@ -37,8 +39,15 @@ export async function confirmedSender(
         shell`as \`meridian store ${create ? ["create", "--from"] : "restore"}\` does`,
     );
     for (const it of content.warnings) note(`store ${name}: ${it}`);
-    tellFaults([await send(target, content, options)]);
+    tellFaults([await send(target, content, options).catch(withRestoreState)]);
   };
+}
+
+/** Rethrows an error. An interruption ends the whole restore, and not only that of one store. */
+function withRestoreState(error: unknown): never {
+  if (!(error instanceof CommandError && hasCode(error, "INTERRUPTED"))) throw error;
+  const message = `${error.message}; of the backup, ${partlyRestored}`;
+  throw new CommandError(error.exitCode, error.code, message, { cause: error });
 }
 
 /** The `present` stores that may get the content of `saved` ones. Others need no question. */

@@ -1,12 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+/** The signals that ask a command to end. */
+export const endSignals: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+
 /**
  * Resolves with the first SIGINT, SIGTERM or SIGHUP, and prevents that signal from killing the
  * process.
  */
 export function interruption(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
-    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    for (const signal of endSignals) {
       process.once(signal, () => resolve(signal));
     }
   });

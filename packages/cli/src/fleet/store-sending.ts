@@ -7,6 +7,7 @@ import { counted } from "@meridian/input";
 import type { StoreRecord } from "@meridian/tree";
 import type { IRestoreStoreResponse, IStore } from "@meridian/wire";
 
+import { endSignals } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
@@ -15,7 +16,6 @@ import { sessionTimeouts } from "./sessions.ts";
 import { callStores, nearestVoter } from "./stores.ts";
 
 const progressMs = 2_000;
-const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** The store that gets content: a present one, or with `create` a new one. */
 type Target = Pick<SendingOptions, "name" | "storeId" | "create" | "prepare" | "acceptOpen">;
@@ -39,11 +39,11 @@ export async function send(
       outcome = "the servers finish a switch that has begun; see `meridian store ls`";
     return sending.call(request);
   };
-  for (const signal of signals) process.once(signal, interrupt);
+  for (const signal of endSignals) process.once(signal, interrupt);
   try {
     return await sendContent(content, { ...sending, call, signal: interrupted.signal });
   } finally {
-    for (const signal of signals) process.off(signal, interrupt);
+    for (const signal of endSignals) process.off(signal, interrupt);
   }
 }
 

@@ -1,5 +1,6 @@
 import { hasCode } from "@meridian/input";
 
+import { endSignals } from "../data/interruption.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 
@@ -17,8 +18,7 @@ export async function waiting<T>(
       new CommandError(exitCodes.failure, "INTERRUPTED", "interrupted while waiting"),
     );
   };
-  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  for (const signal of signals) process.once(signal, interrupt);
+  for (const signal of endSignals) process.once(signal, interrupt);
   orphaned.addEventListener("abort", interrupt);
   if (orphaned.aborted) interrupt();
   try {
@@ -28,7 +28,7 @@ export async function waiting<T>(
     const message = "the servers stopped responding during the wait; the command was not run";
     throw new CommandError(exitCodes.unavailable, "SESSION_EXPIRED", message, { cause: error });
   } finally {
-    for (const signal of signals) process.off(signal, interrupt);
+    for (const signal of endSignals) process.off(signal, interrupt);
     orphaned.removeEventListener("abort", interrupt);
   }
 }

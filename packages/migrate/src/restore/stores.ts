@@ -108,6 +108,7 @@ export class StoreRestores {
           });
       } catch (error) {
         if (!(error instanceof MeridianError || error instanceof OperatorError)) throw error;
+        if (hasCode(error, "INTERRUPTED")) throw error;
         const advice = error.message.includes("`meridian store") ? "" : seeHelp;
         refused.push({ path, reason: error.message + advice });
       }
