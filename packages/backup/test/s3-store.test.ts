@@ -102,7 +102,7 @@ test("locations are found among buckets", async () => {
   expect(await findLocations("s3://of-{region}", ["eu", "us"])).toEqual(["eu", "global"]);
 });
 
-test("a key that may not list the folder above tries the clusters that the caller names", async () => {
+test("a key that may not list the folder above tries the given clusters", async () => {
   await s3(error(403, "AccessDenied"), ofBackups);
   withKeys();
   const onUnlisted = () => Promise.resolve(["eu"]);
