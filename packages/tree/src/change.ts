@@ -97,4 +97,6 @@ export interface RangePart {
   readonly nodes: readonly Change[];
   /** The lengths of the paths of the first nodes, which are above the start. See `readPart`. */
   readonly aboveLengths: readonly number[];
+  /** In the consumer's log: how much the part may delete, or 0 for no bound; see `excessOf`. */
+  readonly deletedBytesMax?: number;
 }

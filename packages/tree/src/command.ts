@@ -337,6 +337,8 @@ export type Operation =
       readonly copy?: string;
       /** How much a numbered snapshot may hold back of each share; see `takePart`. */
       readonly heldBytesMax?: number;
+      /** How much a numbered range may delete, or 0 for no bound; see `excessOf`. */
+      readonly deletedBytesMax?: number;
     };
 
 /** The command that bootstrapped a cluster. */

@@ -350,8 +350,7 @@ export class Puller {
   }
 
   #onSeed(seed: ISeedRemote, costBytes: number): void {
-    const fittingBytes = Math.ceil(heldShare * this.#options.replica.proposals.commandBytes);
-    const { heldBytesMax = Math.min(heldBytesDefault, fittingBytes) } = this.#options;
+    const { heldBytesMax = Math.min(heldBytesDefault, this.#fittingBytes) } = this.#options;
     if (this.#isUnderOtherZones(seed)) {
       this.#follower.restart("the snapshot was taken with a different zone table");
       return;
@@ -362,12 +361,24 @@ export class Puller {
     this.#part = seed.afterPath === "" ? 1 : this.#part + 1;
     const isKeeping = replaces && !this.#options.replica.lacking().has("safe-defaults");
     const lastSync = isKeeping ? this.#options.lastSync : undefined;
-    const rules = { replaces, lastSync, heldBytesMax, guardsWrites: true };
+    const rules = { replaces, lastSync, heldBytesMax, guardsWrites: true, ...this.#deletionBound };
     const seedRemote = { ...seed, ...rules, part: this.#part };
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
     this.#needsCopy = false;
     if (this.#bringsOtherZones(seed)) this.#broken = true;
     if (seed.last) this.#endSeed(seed, replaces);
+  }
+
+  /** How much of a copy the smallest member can apply at once, for each share. */
+  get #fittingBytes(): number {
+    return Math.ceil(heldShare * this.#options.replica.proposals.commandBytes);
+  }
+
+  /** A member of the previous release would ignore the bound, and so diverge. */
+  get #deletionBound(): Pick<ISeedRemote, "deletedBytesMax"> {
+    const bytes = this.#fittingBytes;
+    const isBound = bytes < Infinity && !this.#options.replica.lacking().has("safe-defaults");
+    return { deletedBytesMax: isBound ? Math.max(1, bytes) : 0 };
   }
 
   #endSeed(seed: ISeedRemote, replaces: boolean): void {
@@ -467,7 +478,8 @@ export class Puller {
       this.#drop("a transaction is too large for the memory of this cluster's smallest member");
       return;
     }
-    const applyRemote = { origin, incarnation, from, to, transactions, range };
+    const part = range && { ...range, ...this.#deletionBound };
+    const applyRemote = { origin, incarnation, from, to, transactions, range: part };
     const large =
       hasLongPath(range?.nodes ?? []) || transactions.some(({ changes }) => hasLongPath(changes));
     if (!this.#propose({ applyRemote, large }, to, costBytes)) return;

@@ -2,7 +2,7 @@ import { comparePaths, parentOf } from "@meridian/zones";
 import type { Change, Position, RangePart, Transaction } from "../change.ts";
 import { sizeOfValue } from "../history/archived-value.ts";
 import { nothing, type Znode } from "../nodes/znode.ts";
-import { takeSeed } from "../remote/mirror.ts";
+import { excessOf, takeSeed } from "../remote/mirror.ts";
 import type { State } from "../state.ts";
 import { visitRange } from "./range-walk.ts";
 import { heapBytesOf } from "../nodes/access-list.ts";
@@ -69,7 +69,16 @@ export function takeRangePart(
   const isMerged = lacks.isMerged(lack);
   const draft = state.draft(appliedIndex, timeMs);
   const seed = { ...part, ...at, kind: "seed-remote", origin, last: false } as const;
-  takeSeed(state, draft, seed, isMerged ? [] : missingIn(state, part));
+  const source = { origin, incarnation: 0, index: 0, timeMs };
+  const missing = isMerged ? [] : missingIn(state, part);
+  const excess = excessOf(state, seed, missing);
+  if (excess.length > 0) {
+    // The range stays where it is, so the part is asked for again.
+    takeSeed(state, draft, { ...seed, nodes: [] }, excess);
+    draft.flagSkips(new Set(draft.changes.map(({ path }) => path)));
+    return state.finish(draft, source, appliedIndex).transactions;
+  }
+  takeSeed(state, draft, seed, missing);
   // One of several parts may have half of a multi.
   if (!isMerged && (afterPath !== "" || toPath !== "")) {
     draft.flagSkips(new Set(draft.changes.map(({ path }) => path)));
@@ -79,7 +88,6 @@ export function takeRangePart(
     lacks.noteGap({ prefix, until: at, index: appliedIndex, timeMs });
   if (toPath === "") lacks.end([lack], at, timeMs);
   else lacks.set(lacks.all.map((it) => (it === lack ? next : it)));
-  const source = { origin, incarnation: 0, index: 0, timeMs };
   return state.finish(draft, source, appliedIndex).transactions;
 }
 

@@ -52,7 +52,7 @@ interface Zoned {
 }
 
 /** Estimated memory of a difference without its path and data. Changing it needs an ability. */
-const differenceBytes = 512;
+export const differenceBytes = 512;
 
 /**
  * The copies of other clusters that have arrived in part. Their differences are held back, so that

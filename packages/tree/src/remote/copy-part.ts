@@ -3,9 +3,15 @@ import type { Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import type { State } from "../state.ts";
 import { type Difference, type Share, shares } from "./copies.ts";
-import { differencesOf, shareOf, takeSeed } from "./mirror.ts";
+import { differencesOf, excessOf, missingFrom, shareOf, takeSeed } from "./mirror.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
+
+/** What a part has made visible, and whether it has ended its copy. */
+export interface TakenPart {
+  readonly transactions: readonly Transaction[];
+  readonly isLast: boolean;
+}
 
 /** The fewest tables in which a sealed zone leaves, is sealed again, returns and is removed. */
 const tablesPerReturn = 4;
@@ -16,38 +22,41 @@ const tablesPerReturn = 4;
  * The part's differences from the tree are held back, and the last part applies them all as one
  * transaction. A share that outgrows `heldBytesMax` would take too much memory, and too long to
  * apply at once. It is applied part by part instead, and marked as torn so that no reader sees it.
+ * A part that would delete too much deletes only some of that, and does not count as taken.
  */
-export function takePart(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {
+export function takePart(state: State, timeMs: number, seed: SeedRemote): TakenPart {
   const { copies } = state;
-  const { origin, incarnation, index, last, part = 0, heldBytesMax = 0 } = seed;
+  const { origin, incarnation, index, part = 0, heldBytesMax = 0 } = seed;
   if (part === 1) copies.abandon(origin);
   // The table cannot wait: it decides which nodes belong to the copy, and it may forbid some here.
   const table = part === 1 ? seed.nodes.filter(({ path }) => path === zonesPath) : [];
   const first = applyTable(state, timeMs, seed, table);
-  for (const [share, difference] of differencesOf(state, seed)) {
+  const missing = missingFrom(state, seed);
+  const excess = excessOf(state, seed, missing);
+  const isWhole = excess.length === 0;
+  const step = isWhole ? seed : { ...seed, nodes: [], last: false };
+  for (const [share, difference] of differencesOf(state, step, isWhole ? missing : excess)) {
     copies.hold(origin, share, difference);
   }
   const before = copies.all.get(origin);
   const torn = shares.filter((share) => {
-    return (
-      before?.torn.includes(share) || (!last && copies.heldBytes(origin, share) > heldBytesMax)
-    );
+    if (before?.torn.includes(share) === true) return true;
+    return !step.last && copies.heldBytes(origin, share) > (isWhole ? heldBytesMax : 0);
   });
+  const parts = isWhole ? part : part - 1;
   copies.note({
     position: { cluster: origin, incarnation, index },
-    id: seed.copy ?? "",
-    parts: part,
-    nodes: (before?.nodes ?? 0) + seed.nodes.length,
+    id: parts === 0 ? "" : (seed.copy ?? ""),
+    parts,
+    nodes: (before?.nodes ?? 0) + step.nodes.length,
     replaces: seed.replaces === true,
     torn,
     guardsWrites: seed.guardsWrites === true,
   });
-  const due = (last ? shares : torn).flatMap((share) => copies.release(origin, share));
-  const applied = apply(state, timeMs, seed, due);
-  return [
-    ...first,
-    ...(torn.length === 0 ? applied : applied.map((it) => gapped(state, it, torn))),
-  ];
+  const due = (step.last ? shares : torn).flatMap((share) => copies.release(origin, share));
+  const applied = apply(state, timeMs, step, due);
+  const shown = torn.length === 0 ? applied : applied.map((it) => gapped(state, it, torn));
+  return { transactions: [...first, ...shown], isLast: step.last };
 }
 
 /** Describes why a numbered part does not continue the copy that has arrived, if it does not. */

@@ -10,7 +10,7 @@ import type { Change, Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
-import type { Difference, Share } from "./copies.ts";
+import { differenceBytes, type Difference, type Share } from "./copies.ts";
 import { skipsStay } from "../earlier/unseen-stays.ts";
 import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
@@ -117,9 +117,39 @@ function placeSeed(state: State, draft: Draft, seed: SeedRemote, missing: readon
   }
 }
 
+/**
+ * If a range of a snapshot lacks more nodes than one command may delete, the last of them that fit.
+ * Otherwise none. Those include their descendants, so deleting them leaves a smaller tree, on which
+ * the same range is tried again.
+ */
+export function excessOf(
+  state: State,
+  seed: SeedRemote,
+  missing: readonly Znode[],
+): readonly Znode[] {
+  let leftBytes = seed.deletedBytesMax || Infinity;
+  const going: Znode[] = [];
+  const goingChildren = new Map<Znode | undefined, number>();
+  for (const node of leftBytes === Infinity ? [] : missing.toReversed()) {
+    // A node that would stay must not count, or a step could delete nothing.
+    const isMerged = shareOf(state, node.path) === "merged";
+    const isLeaf = node.numChildren === (goingChildren.get(node) ?? 0);
+    if (isMerged ? !isDropped(state, seed, node) : !isLeaf) continue;
+    if (leftBytes <= 0) return going.reverse();
+    leftBytes -= differenceBytes + node.path.length;
+    going.push(node);
+    if (!isMerged) goingChildren.set(node.parent, (goingChildren.get(node.parent) ?? 0) + 1);
+  }
+  return [];
+}
+
 /** Yields what one range of a snapshot would change. The nodes stay as they are. */
-export function* differencesOf(state: State, seed: SeedRemote): Generator<[Share, Difference]> {
-  for (const { path } of missingFrom(state, seed)) yield [shareOf(state, path), path];
+export function* differencesOf(
+  state: State,
+  seed: SeedRemote,
+  missing: readonly Znode[],
+): Generator<[Share, Difference]> {
+  for (const { path } of missing) yield [shareOf(state, path), path];
   for (const change of seed.nodes) {
     const rule = ruleFor(state, seed.origin, change);
     const node = state.nodes.get(change.path);
@@ -220,7 +250,7 @@ function mayBeLostHome({ zones, stores }: State, origin: string, path: string): 
  * it lacks and, for a returning region, the values in eventual zones that it lacks. Those were
  * either deleted or never replicated to the origin.
  */
-function missingFrom(state: State, seed: SeedRemote): readonly Znode[] {
+export function missingFrom(state: State, seed: SeedRemote): readonly Znode[] {
   const { origin, afterPath, toPath, nodes, replaces = false, uncopied = [] } = seed;
   const present = new Set(nodes.map(({ path }) => path));
   const missing: Znode[] = [];
@@ -260,10 +290,14 @@ function dropMissing(
   missing: readonly Znode[],
 ): void {
   for (const node of missing) {
-    if (node.stamp === undefined || shareOf(state, node.path) !== "merged") continue;
-    if (!isUnseen(state, seed, node.path))
+    if (shareOf(state, node.path) === "merged" && isDropped(state, seed, node))
       state.eventual.drop(node, draft, takenOf(state), seed.origin);
   }
+}
+
+/** Whether a missing node of an eventual zone has a value that the others have deleted. */
+function isDropped(state: State, seed: SeedRemote, { stamp, path }: Znode): boolean {
+  return stamp !== undefined && !isUnseen(state, seed, path);
 }
 
 /** Whether a returning region has a znode at a path that the copied region has never seen. */

@@ -2,7 +2,7 @@ import { type PathBounds, validatePathIn, zonesPath } from "@meridian/zones";
 import { boundsOf } from "../bounds.ts";
 import type { Change, Transaction } from "../change.ts";
 import type { Command, Operation } from "../command.ts";
-import { faultOfPart, takePart } from "./copy-part.ts";
+import { faultOfPart, type TakenPart, takePart } from "./copy-part.ts";
 import { shareOf, takeSeed, takeTransaction } from "./mirror.ts";
 import { takeRangePart } from "../ranges/range-copy.ts";
 import type { Applied } from "../result.ts";
@@ -67,13 +67,13 @@ export function seedRemote(
   const fault =
     faultOfSeed(state, operation) ?? faultOfPaths(state, operation.nodes, boundsOf(command).path);
   if (fault !== undefined) return refused(index, fault);
-  const { origin, incarnation, last, replaces = false, part = 0 } = operation;
+  const { origin, incarnation, replaces = false, part = 0 } = operation;
   const position = { cluster: origin, incarnation, index: operation.index };
   state.completeAfter.delete(origin);
   state.formerHomes.heardMs.set(origin, timeMs);
-  const transactions = (part === 0 ? takeInPlace : takePart)(state, timeMs, operation);
+  const { transactions, isLast } = (part === 0 ? takeInPlace : takePart)(state, timeMs, operation);
   if (transactions.some((each) => each.index === 0)) state.history.interrupt(origin);
-  if (!last) return { ...unchanged(index), transactions };
+  if (!isLast) return { ...unchanged(index), transactions };
   // Followers that received differences must learn that the snapshot is complete.
   const isKept = part > 0 && state.history.isInterrupted(origin);
   const source = { origin, incarnation, timeMs, index: position.index, isKept };
@@ -95,7 +95,7 @@ export function seedRemote(
  * Applies a range as releases that did not number its parts did: at once, so that the mirror
  * mixes two states until the last range. Readers are refused what it changes in a known mirror.
  */
-function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {
+function takeInPlace(state: State, timeMs: number, seed: SeedRemote): TakenPart {
   const { origin, incarnation, index, last, afterPath } = seed;
   const known = state.cursors.get(origin);
   state.copies.abandon(origin);
@@ -110,7 +110,7 @@ function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly T
   // A cursor at 0 means that the zone table requires a new snapshot. This range starts one under
   // the current table, which satisfies that.
   if (!last && afterPath === "" && known?.index === 0) state.cursors.delete(origin);
-  return transactions;
+  return { transactions, isLast: last };
 }
 
 /**

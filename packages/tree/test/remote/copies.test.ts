@@ -174,3 +174,38 @@ test("a copy in an earlier release's format hides half of a multi", () => {
   us.seed(eu, 1, () => seen.add(shown(own)).add(shown(shared)));
   expect([...seen]).toEqual(["old,old", "torn", "new,new"]);
 });
+
+test.for([
+  [false, "/regions/eu"],
+  [true, "/shared"],
+] as const)("a part that deletes too much is taken after repeats: %s", ([replaces, root]) => {
+  const [eu, us, twin] = [new Cluster("eu"), new Cluster("us"), new Cluster("us")];
+  const gone = Array.from({ length: 20 }, (_, at) => `${root}/m/${at % 3}/${at}`);
+  for (const path of [`${root}/a`, ...gone, `${root}/z`]) eu.create(path, "x", { parents: true });
+  const global = new Cluster("global");
+  const absence = { region: "us", state: "returning", sinceMs: 1 };
+  global.create("/meridian/away", JSON.stringify(replaces ? [absence] : []), { parents: true });
+  for (const region of [us, twin]) for (const origin of [eu, global]) region.seed(origin);
+  const lone = new Cluster("eu");
+  for (const path of [`${root}/a`, `${root}/z`]) lone.create(path, "x", { parents: true });
+  while (lone.index <= eu.index) lone.set(`${root}/a`, "new");
+  const parts = partsOf(lone).map((part) => ({ ...part, replaces }));
+  for (const part of parts) twin.apply(part);
+  let rounds = 0;
+  do {
+    rounds += 1;
+    for (const part of parts) {
+      const { transactions } = us.apply({ ...part, deletedBytesMax: 2_000 });
+      const changes = transactions.flatMap((it) => it.changes);
+      expect(changes.filter(({ kind }) => kind === "deleted").length).toBeLessThan(9);
+      us.restart();
+    }
+  } while (us.tree.copies.all.size > 0 && rounds < 20);
+  expect(rounds).toBeGreaterThan(3);
+  expect(us.tree.copies.all.size).toBe(0);
+  const digestOf = ({ tree }: Cluster) =>
+    replaces ? tree.eventualDigest(root) : tree.zoneDigest(root).digest;
+  expect(digestOf(us)).toEqual(digestOf(twin));
+  expect(us.tree.countBelow(root)).toBe(twin.tree.countBelow(root));
+  expect(us.tree.stat(`${root}/m/0/0`)).toBeUndefined();
+});

@@ -23,7 +23,7 @@ function admitted(zone: Omit<ZoneDraft, "prefix">) {
     global.setZones(tableText(entries, placements));
     for (const region of [eu, us]) region.pull(global);
   };
-  const copyPart = (bytesMax: number): boolean => {
+  const copyPart = (bytesMax: number, deletedBytesMax = 0): boolean => {
     const [lack] = us.tree.ranges.lacks.all;
     us.pull(eu);
     if (lack === undefined) return false;
@@ -31,7 +31,12 @@ function admitted(zone: Omit<ZoneDraft, "prefix">) {
     const range = eu.tree.ranges.read(lack.prefix, lack.afterPath, bytesMax);
     expect(JSON.stringify(range)).not.toContain("secret");
     const at = { origin: "eu", incarnation: 1, from: eu.index, to: eu.index };
-    us.apply({ kind: "apply-remote", ...at, transactions: [], range });
+    us.apply({
+      kind: "apply-remote",
+      ...at,
+      transactions: [],
+      range: { ...range, deletedBytesMax },
+    });
     return true;
   };
   return { eu, us, admit, copyPart };
@@ -109,4 +114,19 @@ test("a region that joins an eventual zone asks the others about request ids", (
   admit();
   const askedBy = ({ tree }: Cluster) => tree.formerHomes.at(["/z/a"], 0).map((it) => it.cluster);
   expect([askedBy(us), askedBy(eu)]).toEqual([["eu"], []]);
+});
+
+test("a part that deletes too much does so in steps, and is then taken", () => {
+  const { eu, us, admit, copyPart } = admitted({ consistency: "regional", home: "eu" });
+  const chain = ["/z/a/1/2", "/z/a/1", "/z/a"];
+  eu.create("/z/a/1/2", "", { parents: true });
+  const stale = eu.tree.ranges.read("/z", "", 1_000).nodes;
+  for (const gone of chain) eu.delete(gone);
+  admit();
+  us.tree.mirrorSeed(stale);
+  const left = () => chain.filter((it) => us.tree.stat(it) !== undefined).length;
+  const counts = [left()];
+  while (copyPart(1_000, 1)) counts.push(left());
+  expect(counts).toEqual([3, 2, 1, 0]);
+  expect(us.tree.zoneDigest("/z")).toEqual(eu.tree.zoneDigest("/z"));
 });

@@ -3776,6 +3776,11 @@ export interface ISeedRemote {
   readonly guardsWrites: boolean;
   /** With `replaces`: the znodes that the consumer has created after this point are kept. */
   readonly lastSync: ILastSync | undefined;
+  /**
+   * With `part`: how much the part may delete, or 0 for no bound. A part that would delete more
+   * deletes only that much, and must be sent again.
+   */
+  readonly deletedBytesMax: number;
 }
 /** Codec of SeedRemote. */
 export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemote, readSeedRemote);
@@ -3832,6 +3837,9 @@ export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
     writeLastSync(m.lastSync, w);
     w.end(start);
   }
+  if (m.deletedBytesMax !== undefined && m.deletedBytesMax !== 0) {
+    w.uint64(120, m.deletedBytesMax);
+  }
 }
 
 export function readSeedRemote(r: Reader): ISeedRemote {
@@ -3850,6 +3858,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
   const uncopiedValue: string[] = [];
   let guardsWritesValue = false;
   let lastSyncValue: ILastSync | undefined;
+  let deletedBytesMaxValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3898,6 +3907,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
       case 114:
         lastSyncValue = readNested(r, readLastSync);
         break;
+      case 120:
+        deletedBytesMaxValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3918,6 +3930,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
     uncopied: uncopiedValue,
     guardsWrites: guardsWritesValue,
     lastSync: lastSyncValue,
+    deletedBytesMax: deletedBytesMaxValue,
   };
 }
 
@@ -5298,6 +5311,8 @@ export interface IRangePart {
    * lengths of their real paths.
    */
   readonly aboveLengths: readonly number[];
+  /** In the consumer's log. See `SeedRemote.deleted_bytes_max`. */
+  readonly deletedBytesMax: number;
 }
 /** Codec of RangePart. */
 export const RangePart: Codec<IRangePart> = codec("RangePart", writeRangePart, readRangePart);
@@ -5324,6 +5339,9 @@ export function writeRangePart(m: Encodable<IRangePart>, w: Writer): void {
   if (m.aboveLengths !== undefined && m.aboveLengths.length > 0) {
     w.packed(50, m.aboveLengths);
   }
+  if (m.deletedBytesMax !== undefined && m.deletedBytesMax !== 0) {
+    w.uint64(56, m.deletedBytesMax);
+  }
 }
 
 export function readRangePart(r: Reader): IRangePart {
@@ -5333,6 +5351,7 @@ export function readRangePart(r: Reader): IRangePart {
   let toPathValue = "";
   const nodesValue: IChange[] = [];
   const aboveLengthsValue: number[] = [];
+  let deletedBytesMaxValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5357,6 +5376,9 @@ export function readRangePart(r: Reader): IRangePart {
       case 50:
         readPackedUint64(r, aboveLengthsValue);
         break;
+      case 56:
+        deletedBytesMaxValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5368,6 +5390,7 @@ export function readRangePart(r: Reader): IRangePart {
     toPath: toPathValue,
     nodes: nodesValue,
     aboveLengths: aboveLengthsValue,
+    deletedBytesMax: deletedBytesMaxValue,
   };
 }
 
