@@ -77,7 +77,7 @@ test("no first call holds the event loop for long", async () => {
 function nativeCalls(address: string): readonly (readonly [string, Uint8Array])[] {
   const samples: Readonly<Record<string, object>> = adminSamples("/sample", "local", address);
   const own = Object.keys(methodRules).flatMap((service) => {
-    const methods = wire[service as keyof typeof methodRules];
+    const methods: unknown = Reflect.get(wire, service);
     return Object.entries<wire.Method<never, unknown>>(methods as never).map(([name, method]) => {
       const sample = service === "AdminService" ? samples[name] : {};
       return [method.path, method.request.encode((sample ?? {}) as never)] as const;

@@ -1,4 +1,4 @@
-/** Tests the S3 store against loopback mocks. `test/system/buckets` has a real server. */
+/** Tests the S3 store against loopback mocks. The system tests have a real server. */
 import { createHash } from "node:crypto";
 import dns from "node:dns";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
