@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import { BackupWriter } from "../src/archive/writer.ts";
-import { sealedStore } from "../src/index.ts";
+import { listBackups, sealedStore } from "../src/index.ts";
 import { MemoryStore } from "./memory-store.ts";
 
 /** A writer that has ended its snapshot, and the name and size of each of its writes. */
@@ -38,4 +38,16 @@ test("an hour of small changes is written in few bytes and few files", async () 
   }
   expect(writes.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(25_000_000);
   expect(writer.manifest.segments.length).toBeLessThan(50);
+});
+
+test("changes that compress well begin a new file before it is too large to read", async () => {
+  const store = new MemoryStore();
+  const writer = new BackupWriter(store, { path: "/", nowMs: () => 5 });
+  await writer.endSnapshot();
+  const nodes = [{ path: "/a", data: "A".repeat(2 ** 21) }];
+  for (let index = 1; index <= 20; index += 1)
+    await writer.add({ timeMs: 5, position: `eu@${index}`, nodes });
+  await writer.finish();
+  const [manifest] = await listBackups(store);
+  expect(manifest?.segments.map((it) => it.transactions)).toEqual([16, 4]);
 });

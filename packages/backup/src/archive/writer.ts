@@ -21,6 +21,8 @@ import { SegmentPacker } from "./segment-packer.ts";
 const segmentBytesMax = 8 * 1024 * 1024;
 /** Size limit for appending to a change segment. Appending keeps the number of files low. */
 const changesBytesMax = 1024 * 1024;
+/** The same before compression, since a reader holds a whole segment's text. */
+const changesTextBytesMax = 4 * segmentBytesMax;
 /** About what one segment adds to each later write of the manifest. */
 const entryBytes = 200;
 /** Flush interval, which bounds how much data a continuous backup can lose. */
@@ -61,6 +63,8 @@ interface OpenSegment {
   readonly content: Buffer;
   /** The size of all its writes so far. */
   readonly writtenBytes: number;
+  /** Its approximate uncompressed size. */
+  readonly textBytes: number;
 }
 
 /**
@@ -250,6 +254,7 @@ export class BackupWriter {
     const earlier = before ?? {
       segment: { transactions: 0, fromMs: first.timeMs },
       writtenBytes: 0,
+      textBytes: 0,
     };
     const segment: Segment = {
       name: `${String(this.#segmentNumber).padStart(6, "0")}.jsonl.gz`,
@@ -260,7 +265,9 @@ export class BackupWriter {
       fromMs: earliestOf(transactions, earlier.segment.fromMs),
       toMs: last.timeMs,
     };
-    const open = { segment, content, writtenBytes: earlier.writtenBytes + content.byteLength };
+    const writtenBytes = earlier.writtenBytes + content.byteLength;
+    const textBytes = earlier.textBytes + this.#waitingBytes;
+    const open = { segment, content, writtenBytes, textBytes };
     let isOpen = this.#isWorthAppending(open);
     await this.#write(`${id}/${segment.name}`, content, () => (isOpen = false));
     this.#waiting = [];
@@ -274,10 +281,10 @@ export class BackupWriter {
    * An append writes the whole segment again, while a new segment lengthens every later manifest.
    * The sum of both is lowest if a segment is closed once it has cost as much as its entry will.
    */
-  #isWorthAppending({ segment, content, writtenBytes }: OpenSegment): boolean {
+  #isWorthAppending({ segment, content, writtenBytes, textBytes }: OpenSegment): boolean {
     const flushes = (this.#options.renewMs ?? Infinity) / flushPeriodMs;
     const hasRoom = segment.kind === "changes" && content.byteLength < changesBytesMax;
-    return hasRoom && writtenBytes < entryBytes * flushes;
+    return hasRoom && textBytes < changesTextBytesMax && writtenBytes < entryBytes * flushes;
   }
 
   #nowMs(): number {
