@@ -1,9 +1,13 @@
 import type { Meridian } from "@meridian/client";
+import { parseSource } from "@meridian/connectors/address";
 import { OperatorError } from "@meridian/input";
 import { expect, test, vi } from "vitest";
 
 import { TargetMovedError } from "../src/mirror.ts";
 import { followSource, type Move } from "../src/move.ts";
+
+const address = "etcd://old:2379";
+const place = { address, source: parseSource(address), to: "/to" };
 
 test.each([
   ["stays away is retried until the time limit", "REGION_UNAVAILABLE", 2],
@@ -14,8 +18,7 @@ test.each([
     yield await Promise.resolve({ kind: "whole", nodes: [] });
   }
   const move = {
-    address: "etcd://old:2379",
-    to: "/to",
+    ...place,
     answerMsMax: 900,
     events,
   } as unknown as Move;
@@ -37,7 +40,7 @@ test("a race with another client is reported without a stack trace", async () =>
   async function* events() {
     yield await Promise.resolve({ kind: "whole", nodes: [] });
   }
-  const move = { address: "etcd://old:2379", to: "/to", events } as unknown as Move;
+  const move = { ...place, events } as unknown as Move;
   const stop = new AbortController();
   const onAway = vi.fn<(reason: string) => void>(() => stop.abort());
   const listener = { onApplied: () => false, onOmissions() {}, onKept() {}, onStrays() {}, onAway };

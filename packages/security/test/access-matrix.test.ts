@@ -201,7 +201,7 @@ const rows: Readonly<Record<string, Row>> = {
     ["Inspect", "Kill", "Restart", "Partition", "Heal", "Delay"],
   ),
   // Load balancers call this service, and it reveals no data.
-  ...rowsOf("Health", [...members, "other platform"], ["Check", "Watch"]),
+  ...rowsOf("Health", [...members, "other platform"], ["Check", "List", "Watch"]),
 };
 
 /** Builds rows for calls that allow the same callers, and whose requests need only names. */

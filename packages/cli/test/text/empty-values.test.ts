@@ -111,7 +111,7 @@ const mentioned = readdirSync(sources, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts"))
   .flatMap((file) => readFileSync(new URL(file, sources), "utf8").match(/MERIDIAN_\w+/g) ?? []);
 /** The variables that the command sets for a child, and those of the benchmarks. */
-const notRead = /^MERIDIAN_(?:FENCING_TOKEN$|HELD_NODE$|BENCH_)/;
+const notRead = /^MERIDIAN_(?:FENCING_TOKEN$|GUARDS$|HELD_NODE$|BENCH_)/;
 
 test.each([...new Set(mentioned)].filter((name) => !notRead.test(name)))(
   "an empty %s is refused",
