@@ -21,7 +21,7 @@ interface Noted {
 }
 
 const contextOf = (span: number): string =>
-  `00-${"a".repeat(32)}-${String(span).padStart(16, "0")}-01`;
+  `00-${"a".repeat(32)}-${String(span + 1).padStart(16, "0")}-01`;
 
 /** Records the spans of all nodes. */
 class Notebook {
