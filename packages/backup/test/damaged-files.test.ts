@@ -17,11 +17,11 @@ async function written() {
 
 test.each([
   ['"zones"', '"zonds"'],
-  ['"path": "/"', '"path": 7'],
-  ['"resyncs": []', '"resyncs": [null]'],
-  ['"startedMs": 5', '"startedMs": 1e300'],
+  ['"path":"/"', '"path":7'],
+  ['"resyncs":[]', '"resyncs":[null]'],
+  ['"startedMs":5', '"startedMs":1e300'],
   ['"000001.jsonl.gz"', '"../../other"'],
-  ['"id": "', '"id": "../'],
+  ['"id":"', '"id":"../'],
 ])("a manifest with %s changed to %s is rebuilt", async (sound, damaged) => {
   const { store, manifest } = await written();
   const file = `${manifest.id}/manifest.json`;

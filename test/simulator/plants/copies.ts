@@ -8,7 +8,7 @@ export const copyPlants: readonly Plant[] = [
     name: "torn-copy",
     what: "each part of a copy is shown as soon as it arrives",
     file: "packages/tree/src/remote/copy-part.ts",
-    find: "(last ? shares : torn).flatMap(",
+    find: "(step.last ? shares : torn).flatMap(",
     replace: "shares.flatMap(",
     ...found,
   },
