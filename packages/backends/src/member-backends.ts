@@ -154,7 +154,7 @@ export class MemberBackends {
         term,
         lastIndex: () => replica.lastIndex,
         propose: (commands) => {
-          return replica.soft.term === term ? replica.proposeBytes(...commands) : undefined;
+          return replica.soft.term === term ? replica.proposeBytes(commands) : undefined;
         },
         refuseCost: (command) => replica.proposals.refusalOf(command),
         touch: (session) => member.touch(session),

@@ -364,10 +364,17 @@ export class Replica {
     return this.proposeBytes(encodeCommand(command));
   }
 
-  /** Like `propose`, but atomically proposes encoded commands. Returns the index of the first. */
-  proposeBytes(...commands: readonly Uint8Array[]): number | undefined {
+  /**
+   * Like `propose`, but atomically proposes encoded commands. Returns the index of the first. See
+   * `Proposals.propose` for `heapBytesMax`.
+   */
+  proposeBytes(
+    commands: Uint8Array | readonly Uint8Array[],
+    heapBytesMax?: number,
+  ): number | undefined {
     if (this.#persister.stalled || this.isOutdated) return undefined;
-    const outcome = this.proposals.propose(commands);
+    const all = commands instanceof Uint8Array ? [commands] : commands;
+    const outcome = this.proposals.propose(all, heapBytesMax);
     this.#turns.wake();
     return outcome.accepted ? outcome.index : undefined;
   }

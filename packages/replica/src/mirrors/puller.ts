@@ -31,6 +31,7 @@ import {
 import { type PulledCommand, rulesFor } from "./pulled-commands.ts";
 import { RangeRequests } from "./range-requests.ts";
 import { splitAtRewrites } from "./rewritten-keys.ts";
+import { worstHeapOfPaths } from "../proposals/proposals.ts";
 import type { Replica } from "../replica.ts";
 import { Arrivals, type Proposed } from "./arrivals.ts";
 import { subtreeAges } from "./subtree-ages.ts";
@@ -75,6 +76,8 @@ const heldBytesDefault = 32 * 1024 * 1024;
 const heldShare = 1 / 8;
 /** The heap of changes that every member can apply. */
 const harmlessBytes = 1024 * 1024;
+/** The most heap per encoded byte of a change's content, which an ACL of short entries takes. */
+const heapPerEncodedByte = 32;
 
 /**
  * Pulls the changes of one other cluster into this cluster's log. It runs on the leader,
@@ -482,19 +485,21 @@ export class Puller {
     const applyRemote = { origin, incarnation, from, to, transactions, range: part };
     const large =
       hasLongPath(range?.nodes ?? []) || transactions.some(({ changes }) => hasLongPath(changes));
-    if (!this.#propose({ applyRemote, large }, to, costBytes)) return;
+    const pathsHeap = range === undefined ? worstHeapIn(transactions) : 0;
+    if (!this.#propose({ applyRemote, large }, to, costBytes, pathsHeap)) return;
     this.#proposed = { index: to, incarnation };
     replica.traced?.arrived(this.#unapplied.at(-1)?.logIndex ?? 0, traces);
   }
 
-  #propose(operation: PulledCommand, to: number, costBytes: number): boolean {
+  /** `pathsHeap` bounds the heap of the changes apart from their content, or is 0 if unknown. */
+  #propose(operation: PulledCommand, to: number, costBytes: number, pathsHeap = 0): boolean {
     const { replica, clock } = this.#options;
     if (costBytes > 0 && this.#options.isExhausted?.() === true)
       return this.#drop("a member of this region is out of disk space or memory");
     const timeMs = Math.floor(clock.wallMs());
-    const logIndex = replica.proposeBytes(
-      Command.encode({ timeMs, ...rulesFor(operation), ...operation }),
-    );
+    const bytes = Command.encode({ timeMs, ...rulesFor(operation), ...operation });
+    const heapBytesMax = pathsHeap && pathsHeap + heapPerEncodedByte * bytes.byteLength;
+    const logIndex = replica.proposeBytes(bytes, heapBytesMax || undefined);
     if (logIndex === undefined) {
       // The leader was deposed or has too much uncommitted data. Resume from here after a pause.
       return this.#drop("the region's log is not accepting entries");
@@ -530,4 +535,12 @@ function isTooCostly({ proposals }: Replica, transactions: readonly ITransaction
   }
   const heapBytes = heapOfChanges(count);
   return heapBytes > harmlessBytes && heapBytes > proposals.commandBytes;
+}
+
+/** The most heap that the changes of transactions can take, apart from their content. */
+function worstHeapIn(transactions: readonly ITransaction[]): number {
+  let bytes = 0;
+  for (const { changes } of transactions)
+    for (const { path } of changes) bytes += worstHeapOfPaths(path.length);
+  return bytes;
 }

@@ -68,17 +68,15 @@ export class Proposals {
     return this.#room().commandBytes;
   }
 
-  /** Appends commands, or their refusals, atomically. */
-  propose(given: readonly Uint8Array[]): Proposal {
+  /**
+   * Appends commands, or their refusals, atomically. A caller that knows the most heap that they
+   * can take passes it, so that long commands may pass unread too.
+   */
+  propose(given: readonly Uint8Array[], heapBytesMax?: number): Proposal {
     const raft = this.#raft;
     const { tree, soft } = this.#member;
     const commands = tree.isRestricted ? permittedCommands(given, tree) : given;
-    let worstBytes = 0;
-    for (const { byteLength } of commands) {
-      // At worst, every second byte begins another znode, whose path has half of all bytes.
-      const znodes = byteLength > unreadBytesMax ? Infinity : byteLength / 2 + 1;
-      worstBytes += heapOfChanges({ znodes, pathLength: (znodes * byteLength) / 2 });
-    }
+    const worstBytes = heapBytesMax ?? worstHeapOf(commands);
     const isKnown = raft.lastIndex === this.#lastIndex && soft.term === this.#term;
     if (!isKnown || !this.#isCovered(commands, worstBytes)) {
       // The core refuses the commands of a member that does not lead.
@@ -177,6 +175,21 @@ export class Proposals {
   #room(): Room {
     return new Room(this.#member.tree, this.bounds, this.#underWay);
   }
+}
+
+/** The most heap that commands of these lengths can take. */
+function worstHeapOf(commands: readonly Uint8Array[]): number {
+  let bytes = 0;
+  for (const { byteLength } of commands)
+    bytes += byteLength > unreadBytesMax ? Infinity : worstHeapOfPaths(byteLength);
+  return bytes;
+}
+
+/** The most heap that changes at paths of this total length can take, with their ancestors. */
+export function worstHeapOfPaths(length: number): number {
+  // At worst, every second byte begins another znode, whose path has half of all bytes.
+  const znodes = length / 2 + 1;
+  return heapOfChanges({ znodes, pathLength: (znodes * length) / 2 });
 }
 
 /** Whether a command brings changes that another cluster or a backend has committed. */
