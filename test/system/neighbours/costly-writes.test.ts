@@ -17,7 +17,7 @@ const tooLarge = /may change|too large|TOO_LARGE|TOO_MANY_PARTS|error -5$/;
 const noRoom = /space exceeded|QUOTA_EXCEEDED|too many requests|OVERLOADED|no leader|error -1$/;
 /** The write went through the log. An undone one fails at its last part. */
 const applied = /^applied$|NO_NODE|error -101$/;
-/** On a slow machine, the largest write can pause the leader for as long as an election takes. */
+/** The largest write can pause the leader until another is elected. That is not judged here. */
 const unknown = /request timed out|has ended the connection/;
 
 /** What the paths of a write look like, and whether its last part fails. */
@@ -119,7 +119,7 @@ async function writeMost(way: Way, address: string, name: string, shape: Shape):
 }
 
 test.for(Object.entries(ways))(
-  `each write at %s is applied or refused, and all nodes start again (seed ${seed})`,
+  `no write at %s ends a node, and all nodes start again (seed ${seed})`,
   { timeout: 280_000 },
   async ([, way]) => {
     await using nodes = await SharedNodes.start();
