@@ -240,11 +240,6 @@ test("a token lasts while it is used, and a stream keeps its first token", async
 
 test("a member that lags judges reads and writes by the accounts of its leader", async () => {
   const three = await openDoors(3);
-  // `auth enable` asks the other members, as a server's channels let it.
-  for (const { others, place } of three.members) {
-    const channelTo = three.scene.operate(place.node);
-    others.channelOf = ({ address }) => channelTo(address);
-  }
   const place = three.members.findIndex(({ replica }) => replica.isLeader);
   const [near, far] = [place, (place + 1) % 3].map((at) => {
     return new RawClient(three.doors[at]?.address ?? "");

@@ -83,7 +83,7 @@ describe("a door that forwards", () => {
     const call = (method: string, request: object) => client.call(method, request);
     for (const name of ["root", "eve"]) await call("Auth/UserAdd", { name, password: "pw" });
     await call("Auth/UserGrantRole", { user: "root", role: "root" });
-    await call("Auth/AuthEnable", {});
+    expect(await call("Auth/AuthEnable", {})).toMatchObject({ ok: true });
     expect(await call("Lease/LeaseLeases", {})).toMatchObject({ ok: true });
     expect(await call("KV/Put", { key: base64("/k") })).toMatchObject({
       text: "etcdserver: permission denied",

@@ -41,6 +41,9 @@ export async function openDoors(
   const open = (member: GroupMember): Promise<EtcdDoor> => {
     const { clock } = group.life(member.place.node);
     const place = { host: "127.0.0.1", port: 0 };
+    // `auth enable` asks the other members, as a server's channels let it.
+    const channelTo = scene.operate(member.place.node);
+    member.others.channelOf = ({ address }) => channelTo(address);
     return EtcdDoor.open({
       ...nodeOf(member),
       root,
