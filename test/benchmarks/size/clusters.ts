@@ -40,7 +40,12 @@ async function erase(member: Member | undefined, part = ""): Promise<void> {
 }
 
 const layouts = {
-  one: { regions: { eu: { voters: 1 } }, processes: { eu: ["eu-1"] } },
+  /** Its small history is full within minutes, so that further growth shows. */
+  one: {
+    regions: { eu: { voters: 1 } },
+    processes: { eu: ["eu-1"] },
+    limits: { historyBytes: 64 * 2 ** 20 },
+  },
   three: threeNodes,
   /** The group `other` has one voter. */
   twoHomes: {

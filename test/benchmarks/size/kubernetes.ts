@@ -79,8 +79,7 @@ export class Store {
       if (tick % 10 === 0) marks.push(this.#latest);
       // As Kubernetes does, it keeps the last five minutes.
       const revision = marks.at(-300) ?? marks[0] ?? 0;
-      if (tick === seconds && revision > this.#compacted)
-        track(this.at(0).call("KV/Compact", { revision: (this.#compacted = revision) }));
+      if (tick === seconds && revision > this.#compacted) track(this.#compact(revision));
       if (tick === seconds * 2 && this.spared === undefined) track(this.list());
       const send = (count: number, make: (number: number) => Put): void => {
         for (let at = (first + tick) * count; at < (first + tick + 1) * count; at += 1)
@@ -112,6 +111,16 @@ export class Store {
       }
     }
     return this.marks.length - low;
+  }
+
+  /** A node with a small history has compacted by itself, which Kubernetes accepts too. */
+  async #compact(revision: number): Promise<void> {
+    this.#compacted = revision;
+    try {
+      await this.at(0).call("KV/Compact", { revision });
+    } catch (error) {
+      if (!String(error).includes("compacted")) throw error;
+    }
   }
 
   #updated(number: number): Put {
