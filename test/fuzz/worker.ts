@@ -1,4 +1,5 @@
 /** Parses one input after another, until `main.ts` ends the thread. */
+import { setImmediate } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import { inputOf } from "./mutation.ts";
 import { type TargetName, targets } from "./targets.ts";
@@ -35,4 +36,6 @@ for (;;) {
   const { user, system } = process.threadCpuUsage(before);
   const usedMs = Math.round((user + system) / 1_000);
   if (usedMs > inputMs) report(`an input took ${usedMs} ms, with ${input.length} bytes`);
+  // zlib frees the state of a failed call only in a later turn of the event loop.
+  if (number % 100 === 0) await setImmediate();
 }

@@ -19,6 +19,8 @@ test.each([
   ['"zones"', '"zonds"'],
   ['"path":"/"', '"path":7'],
   ['"resyncs":[]', '"resyncs":[null]'],
+  ['"resyncs":[]', '"resyncs":[],"platform":7'],
+  ['"isWhole":', '"endedBy":{},"isWhole":'],
   ['"startedMs":5', '"startedMs":1e300'],
   ['"000001.jsonl.gz"', '"../../other"'],
   ['"id":"', '"id":"../'],
