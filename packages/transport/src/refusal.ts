@@ -7,7 +7,8 @@ import { MeridianError, WireError } from "@meridian/wire";
 export function refusalOf(error: unknown): MeridianError | undefined {
   if (error instanceof MeridianError) return error;
   if (error instanceof WireError) {
-    return new MeridianError("BAD_ARGUMENTS", error.message, { cause: error });
+    const code = error.code === "TOO_MANY_PARTS" ? "TOO_LARGE" : "BAD_ARGUMENTS";
+    return new MeridianError(code, error.message, { cause: error });
   }
   return undefined;
 }

@@ -3,15 +3,17 @@ import protobuf from "protobufjs/minimal.js";
 
 /** Maximum number of requests decoded per step. */
 const portionRequests = 256;
+/** A portion with more bytes has one request, so that no other shares its bound on parts. */
+const portionBytes = 64 * 1024;
 /** Frames up to this size are not worth scanning. Most frames are this small. */
 const smallBytesMax = 8 * 1024;
 /**
  * The field number of `requests` in ClientFrame. The hello precedes it, and the goodbye follows it.
  */
-const requestsField = 2;
+export const requestsField = 2;
 
 /**
- * Splits an encoded ClientFrame with a very large number of requests into smaller frames. Four
+ * Splits an encoded ClientFrame with very many or large requests into smaller frames. Four
  * megabytes hold a million requests, which take a second and 300 MB to decode.
  *
  * Returns undefined if the frame should be decoded as is: it has few requests, its fields are out
@@ -33,7 +35,7 @@ export function clientFramePortions(bytes: Buffer): Buffer[] | undefined {
       lastField = field;
       reader.skipType(tag & 7, 0, field);
       if (field !== requestsField) continue;
-      if (requests === portionRequests) {
+      if (requests === portionRequests || (requests > 0 && reader.pos - from > portionBytes)) {
         portions.push(bytes.subarray(from, at));
         from = at;
         requests = 0;

@@ -1,4 +1,5 @@
 export { clientFramePortions } from "./client-frame-portions.ts";
+export { clientFrameOutline, isOutline } from "./request-outline.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
 export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";

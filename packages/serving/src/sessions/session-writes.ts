@@ -11,6 +11,7 @@ import {
   type IPosition,
   type IRequest,
   type IResponse,
+  isOutline,
   orderHint,
 } from "@meridian/wire";
 import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
@@ -54,6 +55,13 @@ const nameLengthMax = 255;
 const unknownWrite: Refusal = {
   code: "BAD_ARGUMENTS",
   message: "expected a write of a supported kind with a sequence number",
+};
+
+/** It goes through the log, since a node with more memory may have applied an earlier try. */
+const tooManyParts: Operation = {
+  kind: "refuse",
+  code: "TOO_LARGE",
+  message: "the write has more parts than the node's heap allows: send it in several",
 };
 
 const malformedIdentity: Refusal = {
@@ -161,7 +169,7 @@ export class SessionWrites {
   /** Checks a write and submits it. */
   write(call: MeridianCall): void {
     const { request, caller } = call;
-    const operation = operationOf(request);
+    const operation = isOutline(request) ? tooManyParts : operationOf(request);
     const refusal = this.#refuse(call, operation);
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.

@@ -10,6 +10,7 @@ import type {
 import {
   AdminService,
   ChangesService,
+  clientFrameOutline,
   clientFramePortions,
   CoordinationService,
   DetourService,
@@ -75,10 +76,10 @@ export function servedServices(
   const accepting = <In, Out>(
     { path, request: incoming, response: outgoing }: Method<In, Out>,
     accept: Acceptor<In, Encodable<Out>>,
-    portionsOf?: FrameShape<In, Out>["portionsOf"],
+    large?: Pick<FrameShape<In, Out>, "portionsOf" | "outlineOf">,
   ) => {
     const { messageBytesMax } = serving;
-    const shape = { incoming, outgoing, messageBytesMax, portionsOf, side: "server" } as const;
+    const shape = { incoming, outgoing, messageBytesMax, ...large, side: "server" } as const;
     return stream(path, (bytes, caller) => {
       const frames = new FramedStream(bytes, shape);
       frames.receive(accept(frames, caller));
@@ -94,7 +95,10 @@ export function servedServices(
   };
   if (coordination !== undefined) {
     add(CoordinationService, coordinationCalls(coordination), {
-      session: accepting(CoordinationService.session, coordination.session, clientFramePortions),
+      session: accepting(CoordinationService.session, coordination.session, {
+        portionsOf: clientFramePortions,
+        outlineOf: clientFrameOutline,
+      }),
       watch: watching(coordination, serving),
     });
   }

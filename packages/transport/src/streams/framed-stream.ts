@@ -1,5 +1,5 @@
 import { getHeapStatistics } from "node:v8";
-import { MeridianError, type Codec, type Encodable } from "@meridian/wire";
+import { MeridianError, type Codec, type Encodable, WireError } from "@meridian/wire";
 import { largeAnswerBytes } from "../flow.ts";
 import { framed } from "../grpc/message-stream.ts";
 import { checkInvariant } from "../invariant.ts";
@@ -19,6 +19,8 @@ export interface FrameShape<In, Out> {
    * Splits a message that is too large to decode in one step; returns undefined for other messages.
    */
   readonly portionsOf?: ((bytes: Buffer) => Buffer[] | undefined) | undefined;
+  /** Decodes enough of a message with too many parts that its handler can refuse it. */
+  readonly outlineOf?: ((bytes: Buffer, partsMax: number) => In | undefined) | undefined;
 }
 
 /**
@@ -140,13 +142,7 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     if (this.#closed) return;
     let frame: In;
     try {
-      const { incoming, messageBytesMax, side } = this.#shape;
-      frame = decodeBounded(
-        bytes,
-        incoming,
-        messageBytesMax,
-        side === "server" ? noCaller : undefined,
-      );
+      frame = this.#decode(bytes);
     } catch (error) {
       const refusal = refusalOf(error);
       if (refusal === undefined) throw error;
@@ -154,6 +150,19 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
       return;
     }
     this.#handler?.onFrame(frame, bytes.byteLength);
+  }
+
+  #decode(bytes: Buffer): In {
+    const { incoming, messageBytesMax, side, outlineOf } = this.#shape;
+    const caller = side === "server" ? noCaller : undefined;
+    try {
+      return decodeBounded(bytes, incoming, messageBytesMax, caller);
+    } catch (error) {
+      const hasTooMany = error instanceof WireError && error.code === "TOO_MANY_PARTS";
+      const outline = hasTooMany ? outlineOf?.(bytes, parts.countMax) : undefined;
+      if (outline === undefined) throw error;
+      return outline;
+    }
   }
 
   #finish(error: Error | undefined): void {
