@@ -53,10 +53,15 @@ export class ConnectionCharges {
     return this.#requests.add(openBytes - this.#requests.bytes, "can-wait");
   }
 
+  /** Charges the open requests, and returns whether they fit. */
+  takeRequests(openBytes: number): boolean {
+    return this.#requests.add(openBytes - this.#requests.bytes, "exists");
+  }
+
   /** Charges the open requests, or cuts the connection. */
   setRequests(openBytes: number): void {
     const requests = this.#requests;
-    if (!requests.add(openBytes - requests.bytes, "exists")) this.#cut(requests.refusal());
+    if (!this.takeRequests(openBytes)) this.#cut(requests.refusal());
     else if (requests.paidBytes > unchargedBytes) requests.trim();
   }
 

@@ -340,12 +340,19 @@ export class ZookeeperSession implements ReadOnlySession {
       if (!(error instanceof JuteError)) throw error;
       return this.#reply(place, id, { error: errorCode.marshallingError });
     }
+    if (!this.#admits(plan)) return this.#reply(place, id, { error: errorCode.systemError });
     const { bytes: identityBytes } = this.#translator.identities;
     if (identityBytes > this.#identityBytes) this.#charges.setIdentities(identityBytes);
     this.#identityBytes = identityBytes;
     if (plan.isFence === true) this.#fence = place;
     if (rule.effect === "entry") this.#enter(place, plan);
     this.#follow(plan, place, id);
+  }
+
+  /** Whether a multi fits. A client ignores an error when it sets its watches, and must be cut. */
+  #admits({ heldBytes, isFence }: Plan): boolean {
+    if (heldBytes === undefined || isFence === true) return true;
+    return this.#charges.takeRequests(this.heldBytes + heldBytes);
   }
 
   #enter(place: Place, { requests }: Plan): void {
