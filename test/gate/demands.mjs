@@ -13,6 +13,7 @@ export const alone = [
   "test/system/cluster/scale.test.ts",
   "test/system/large-answers.test.ts",
   "test/system/stores/flood.test.ts",
+  "test/system/neighbours/costly-writes.test.ts",
   "test/system/neighbours/neighbours.test.ts",
   "test/system/regions/shared.test.ts",
   // It bounds the memory at rest. Starved nodes retry and elect, and keep that garbage.

@@ -13,12 +13,10 @@ import { nodeOf, SharedNodes } from "./shared-nodes.ts";
 
 const seed = Number(process.env["SEED"] ?? 120);
 const processes = ["eu-global-1", "us-global-1", "ap-global-1", "eu-1"];
-const tooLarge = /may change|too large|TOO_LARGE|TOO_MANY_PARTS|error -5$/;
+const tooLarge = /may change|too large|TOO_LARGE|error -5$/;
 const noRoom = /space exceeded|QUOTA_EXCEEDED|too many requests|OVERLOADED|no leader|error -1$/;
 /** The write went through the log. An undone one fails at its last part. */
 const applied = /^applied$|NO_NODE|error -101$/;
-/** The largest write can pause the leader until another is elected. That is not judged here. */
-const unknown = /request timed out|has ended the connection/;
 
 /** What the paths of a write look like, and whether its last part fails. */
 interface Shape {
@@ -119,7 +117,7 @@ async function writeMost(way: Way, address: string, name: string, shape: Shape):
 }
 
 test.for(Object.entries(ways))(
-  `no write at %s ends a node, and all nodes start again (seed ${seed})`,
+  `each write at %s is applied or refused, and all nodes start again (seed ${seed})`,
   { timeout: 280_000 },
   async ([, way]) => {
     await using nodes = await SharedNodes.start();
@@ -145,7 +143,7 @@ test.for(Object.entries(ways))(
       expect(deaths()).toBe("");
     }
     expect(outcomes).toContainEqual(expect.stringMatching(applied));
-    const isOdd = (outcome: string) => ![applied, noRoom, unknown].some((it) => it.test(outcome));
+    const isOdd = (outcome: string) => ![applied, noRoom].some((it) => it.test(outcome));
     expect(outcomes.filter(isOdd)).toEqual([]);
 
     for (const name of processes) await platform.stop(name);

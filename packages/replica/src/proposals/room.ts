@@ -30,7 +30,7 @@ interface Slack {
 
 const mebibyte = 1024 * 1024;
 /** The part of `commandBytes` that is left beside a full tree, so that deletes go on. */
-const spareShare = 1 / 3;
+const spareShare = 0.4;
 /** The znodes that one command may change while others wait. They take a second or two. */
 const znodesMax = 100_000;
 /** The heap that a deleted key takes, if its path has up to 128 characters. */

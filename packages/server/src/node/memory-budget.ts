@@ -23,8 +23,11 @@ const answerShare = 0.1;
 const heldShare = 0.25;
 /** The fraction for open requests, and that for unread output. Most of both is outside the heap. */
 const bufferShare = 0.1;
-/** The fraction for the tree and the changes of the command that is being applied. */
-const commandShare = 0.6;
+/**
+ * The fraction for the tree and the changes of the command that is being applied. Other requests
+ * wait beside it, and V8 gives up on a heap that stays four fifths full.
+ */
+const commandShare = 0.5;
 
 /** The memory available to this process: the limit of its cgroups, or else the machine's total. */
 export function memoryLimitBytes(): number {
@@ -33,13 +36,13 @@ export function memoryLimitBytes(): number {
 
 /** Returns the tree sizes at which this node rejects writes that add data. */
 export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
-  const commandBytes = Math.floor(commandShare * usableBytes());
+  const beyond = (base: number, limit: number) => Math.max(limit - base, limit / 4);
+  const commandBytes = Math.floor(commandShare * beyond(baseHeapBytes, usableBytes()));
   if (limits.treeBytes !== undefined)
     return { heapBytes: Infinity, totalBytes: limits.treeBytes, countsStored: true, commandBytes };
-  const shareOf = (limit: number, base: number) => treeShare * Math.max(limit - base, limit / 4);
   return {
-    heapBytes: shareOf(oldSpaceBytes(), baseHeapBytes),
-    totalBytes: shareOf(memoryLimitBytes(), baseBytes),
+    heapBytes: treeShare * beyond(baseHeapBytes, oldSpaceBytes()),
+    totalBytes: treeShare * beyond(baseBytes, memoryLimitBytes()),
     commandBytes,
   };
 }
