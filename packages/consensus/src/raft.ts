@@ -55,6 +55,9 @@ import {
   type TransferAnswer,
 } from "./election/transfer.ts";
 
+/** Most lists of a `Ready` are empty. */
+const none: readonly never[] = [];
+
 /**
  * One member of a Raft group, as a pure state machine. Its inputs are ticks, messages and reports,
  * and its output is `Ready`. It performs no I/O, reads no clock and never blocks. The driver
@@ -232,9 +235,10 @@ export class Raft {
     if (!this.hasReady()) return undefined;
     const core = this.#core;
     const persist = takePersist(core);
-    const { outbox: send, reads } = core;
-    core.outbox = [];
-    core.reads = [];
+    const send = core.outbox.length === 0 ? none : core.outbox;
+    const reads = core.reads.length === 0 ? none : core.reads;
+    if (send !== none) core.outbox = [];
+    if (reads !== none) core.reads = [];
     let soft: SoftState | undefined;
     if (softChanged(core, this.#soft)) {
       soft = softStateOf(core);

@@ -16,10 +16,18 @@ const outlines = new WeakSet<IRequest>();
 /**
  * Decodes a frame whose one request has too many parts for the heap. That request keeps only its
  * numbers, and looks like an empty multi, so that the session can refuse it and go on.
- * Returns undefined if the frame has no request, or several.
- * @throws {WireError}
+ * Returns undefined if the frame has no request or several, or is unsound in another way too.
  */
 export function clientFrameOutline(bytes: Buffer, partsMax: number): IClientFrame | undefined {
+  try {
+    return outlineOf(bytes, partsMax);
+  } catch {
+    // The caller reports the error that it already has.
+    return undefined;
+  }
+}
+
+function outlineOf(bytes: Buffer, partsMax: number): IClientFrame | undefined {
   const fields = fieldsOf(bytes);
   const [request, second] = fields.filter(({ number }) => number === requestsField);
   if (request === undefined || second !== undefined) return undefined;
@@ -52,18 +60,14 @@ const fieldsMax = 1_000;
 function fieldsOf(bytes: Uint8Array): readonly Field[] {
   const reader = protobuf.Reader.create(bytes);
   const fields: Field[] = [];
-  try {
-    while (reader.pos < reader.len && fields.length < fieldsMax) {
-      const start = reader.pos;
-      const tag = reader.tag();
-      const [number, type, middle] = [tag >>> 3, tag & 7, reader.pos];
-      const end = reader.skipType(type, 0, number).pos;
-      const [whole, value] = [bytes.subarray(start, end), bytes.subarray(middle, end)];
-      fields.push({ number, type, whole, value });
-    }
-  } catch (cause) {
-    throw new WireError("MALFORMED", "not a ClientFrame", { cause });
+  while (reader.pos < reader.len) {
+    if (fields.length === fieldsMax) throw new WireError("TOO_MANY_PARTS", "too many fields");
+    const start = reader.pos;
+    const tag = reader.tag();
+    const [number, type, middle] = [tag >>> 3, tag & 7, reader.pos];
+    const end = reader.skipType(type, 0, number).pos;
+    const [whole, value] = [bytes.subarray(start, end), bytes.subarray(middle, end)];
+    fields.push({ number, type, whole, value });
   }
-  if (reader.pos < reader.len) throw new WireError("TOO_MANY_PARTS", "too many fields");
   return fields;
 }

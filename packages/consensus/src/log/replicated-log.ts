@@ -56,16 +56,13 @@ export class ReplicatedLog {
 
   /** Whether any entries have not yet been included in a `Persist`. */
   get hasUnwritten(): boolean {
-    return this.#unstable.hasUnwritten || this.#resetUnwritten();
+    const reset = this.#reset;
+    return this.#unstable.hasUnwritten || (reset !== undefined && reset.sequence === undefined);
   }
 
   /** Whether a snapshot is waiting to become durable. Nothing may be applied in the meantime. */
   get resetting(): boolean {
     return this.#reset !== undefined;
-  }
-
-  #resetUnwritten(): boolean {
-    return this.#reset !== undefined && this.#reset.sequence === undefined;
   }
 
   /**

@@ -43,8 +43,7 @@ export class Proposals {
   #spentBytes = 0;
   /** The entries up to this index are applied, or in `#underWay`. */
   #countedIndex = 0;
-  /** The end of the log, and the term, when they were last looked at. */
-  #lastIndex = -1;
+  /** The term in which this member last read its log as the leader, whose log only grows. */
   #term = -1;
 
   constructor(raft: Raft, member: Member) {
@@ -77,7 +76,7 @@ export class Proposals {
     const { tree, soft } = this.#member;
     const commands = tree.isRestricted ? permittedCommands(given, tree) : given;
     const worstBytes = heapBytesMax ?? worstHeapOf(commands);
-    const isKnown = raft.lastIndex === this.#lastIndex && soft.term === this.#term;
+    const isKnown = soft.term === this.#term;
     if (!isKnown || !this.#isCovered(commands, worstBytes)) {
       // The core refuses the commands of a member that does not lead.
       if (raft.status().role !== "leader") return raft.propose(commands);
@@ -87,9 +86,7 @@ export class Proposals {
       if (!this.#isCovered(commands, worstBytes)) return this.#proposeJudged(commands);
     }
     const outcome = raft.propose(commands);
-    if (!outcome.accepted) return outcome;
-    this.#spentBytes += worstBytes;
-    this.#lastIndex += commands.length;
+    if (outcome.accepted) this.#spentBytes += worstBytes;
     return outcome;
   }
 
@@ -115,13 +112,12 @@ export class Proposals {
   }
 
   #proposeJudged(commands: readonly Uint8Array[]): Proposal {
-    const first = this.#lastIndex + 1;
+    const first = this.#raft.lastIndex + 1;
     const judged = this.#judge(commands, first);
     const outcome = judged === undefined ? overloaded : this.#raft.propose(judged);
     this.#credit = noCredit;
-    if (outcome.accepted) this.#lastIndex += commands.length;
-    else this.#underWay.remove(first, Infinity);
-    this.#countedIndex = this.#lastIndex;
+    if (!outcome.accepted) this.#underWay.remove(first, Infinity);
+    this.#countedIndex = this.#raft.lastIndex;
     return outcome;
   }
 
@@ -153,7 +149,6 @@ export class Proposals {
     // The log may have replaced entries since it was last looked at.
     this.#underWay.remove(0, isKnown ? appliedIndex + 1 : Infinity);
     this.#countedIndex = isKnown ? Math.max(this.#countedIndex, appliedIndex) : appliedIndex;
-    this.#lastIndex = raft.lastIndex;
     this.#term = soft.term;
     this.#credit = noCredit;
     const from = this.#countedIndex + 1;
@@ -180,8 +175,10 @@ export class Proposals {
 /** The most heap that commands of these lengths can take. */
 function worstHeapOf(commands: readonly Uint8Array[]): number {
   let bytes = 0;
-  for (const { byteLength } of commands)
+  for (let at = 0; at < commands.length; at += 1) {
+    const { byteLength } = commands[at] as Uint8Array;
     bytes += byteLength > unreadBytesMax ? Infinity : worstHeapOfPaths(byteLength);
+  }
   return bytes;
 }
 

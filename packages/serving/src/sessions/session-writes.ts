@@ -169,7 +169,8 @@ export class SessionWrites {
   /** Checks a write and submits it. */
   write(call: MeridianCall): void {
     const { request, caller } = call;
-    const operation = isOutline(request) ? tooManyParts : operationOf(request);
+    const isCut = request.multi !== undefined && isOutline(request);
+    const operation = isCut ? tooManyParts : operationOf(request);
     const refusal = this.#refuse(call, operation);
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.
@@ -287,11 +288,13 @@ export class SessionWrites {
     if (request.identity !== undefined && !isWellFormed(request.identity)) return malformedIdentity;
     const refusal = this.#node.writes.check(operation, caller);
     if (refusal?.code === "MOVED") this.#noteMoved(operation, request.sequence);
+    const { tree, hasSoleValues } = this.#node.member;
     return (
       refusal ??
       this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
-      this.#node.member.tree.refuseMisplaced(operation, layouts[request.layout]) ??
-      this.#refuseUnreadable(operation)
+      tree.refuseMisplaced(operation, layouts[request.layout]) ??
+      // The write may need a damaged value, of which no other member has a copy.
+      (hasSoleValues ? tree.refuseUnreadable(operation) : undefined)
     );
   }
 
@@ -302,12 +305,6 @@ export class SessionWrites {
 
   #isAnswered(sequence: number): boolean {
     return this.#node.member.tree.hasAnswered({ session: this.#stream.session, sequence });
-  }
-
-  /** Refuses a write that needs a damaged value of which no other member has a copy. */
-  #refuseUnreadable(operation: Operation): Refusal | undefined {
-    const { tree, hasSoleValues } = this.#node.member;
-    return hasSoleValues ? tree.refuseUnreadable(operation) : undefined;
   }
 
   /**

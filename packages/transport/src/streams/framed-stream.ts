@@ -140,29 +140,25 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
 
   #deliver(bytes: Buffer): void {
     if (this.#closed) return;
+    const { incoming, messageBytesMax, side } = this.#shape;
+    const caller = side === "server" ? noCaller : undefined;
     let frame: In;
     try {
-      frame = this.#decode(bytes);
+      frame = decodeBounded(bytes, incoming, messageBytesMax, caller);
     } catch (error) {
-      const refusal = refusalOf(error);
-      if (refusal === undefined) throw error;
-      this.close(refusal);
-      return;
+      return this.#deliverOutline(bytes, error);
     }
     this.#handler?.onFrame(frame, bytes.byteLength);
   }
 
-  #decode(bytes: Buffer): In {
-    const { incoming, messageBytesMax, side, outlineOf } = this.#shape;
-    const caller = side === "server" ? noCaller : undefined;
-    try {
-      return decodeBounded(bytes, incoming, messageBytesMax, caller);
-    } catch (error) {
-      const hasTooMany = error instanceof WireError && error.code === "TOO_MANY_PARTS";
-      const outline = hasTooMany ? outlineOf?.(bytes, parts.countMax) : undefined;
-      if (outline === undefined) throw error;
-      return outline;
-    }
+  /** Handles a message that could not be decoded. Unless it has an outline, the stream ends. */
+  #deliverOutline(bytes: Buffer, error: unknown): void {
+    const hasTooMany = error instanceof WireError && error.code === "TOO_MANY_PARTS";
+    const outline = hasTooMany ? this.#shape.outlineOf?.(bytes, parts.countMax) : undefined;
+    if (outline !== undefined) return this.#handler?.onFrame(outline, bytes.byteLength);
+    const refusal = refusalOf(error);
+    if (refusal === undefined) throw error;
+    this.close(refusal);
   }
 
   #finish(error: Error | undefined): void {
