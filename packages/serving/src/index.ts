@@ -134,4 +134,4 @@ export {
 } from "./backup-status.ts";
 export { backupStates } from "@meridian/tree";
 export { costTexts, isCostText } from "./writes/cost-texts.ts";
-export { mayDeleteRange } from "./codec/range-peek.ts";
+export { mayBeMulti, mayDeleteRange } from "./codec/command-peek.ts";

@@ -1,5 +1,5 @@
 import { defaultLimits, type Proposal, type Raft } from "@meridian/consensus";
-import { decodeCommand, encodeCommand, mayDeleteRange } from "@meridian/serving";
+import { decodeCommand, encodeCommand, mayBeMulti, mayDeleteRange } from "@meridian/serving";
 import { type Command, type Cost, heapOfChanges, type Tree } from "@meridian/tree";
 import { isSameBounds, type MemoryBounds, unbounded } from "./memory-bounds.ts";
 import { permittedCommands } from "./permitted-commands.ts";
@@ -26,6 +26,7 @@ const overloaded: Proposal = { accepted: false, reason: "overloaded" };
  *
  * Decoding every command would slow down the leader. So while there is much room, short commands
  * pass unread, each charged with the most that its length allows, until the credit is used up.
+ * The length of a multi says nothing once a znode is heavy.
  */
 export class Proposals {
   /** Called for each refused write, with the first path that it names or deletes below. */
@@ -92,7 +93,7 @@ export class Proposals {
 
   /** The refusal that a client's write would get if it were proposed now. */
   refusalOf(command: Command): CostRefusal | undefined {
-    const cost = this.#member.tree.costs.of(command);
+    const cost = this.#costOf(command);
     return refusalIn(this.#room(), command, cost, this.#chargeOf(cost));
   }
 
@@ -106,6 +107,8 @@ export class Proposals {
   }
 
   #isCovered(commands: readonly Uint8Array[], worstBytes: number): boolean {
+    const hasHeavy = this.#member.tree.costs.hasHeavy || this.#underWay.hasHeavy;
+    if (hasHeavy && commands.some(mayBeMulti)) return false;
     const spentBytes = this.#spentBytes + worstBytes;
     if (spentBytes < this.#credit.bytesWithRanges) return true;
     return spentBytes < this.#credit.bytes && !commands.some(mayDeleteRange);
@@ -126,7 +129,7 @@ export class Proposals {
     const judged: Uint8Array[] = [];
     for (const bytes of commands) {
       const command = decodeCommand(bytes);
-      const cost = this.#member.tree.costs.of(command);
+      const cost = this.#costOf(command);
       const charge = this.#chargeOf(cost);
       const room = this.#room();
       const refusal = refusalIn(room, command, cost, charge);
@@ -157,14 +160,18 @@ export class Proposals {
     if (raft.termAt(from - 1) === undefined) return false;
     for (const { index, kind, data } of raft.entriesFrom(from, defaultLimits.applyBytesMax)) {
       if (kind === "command")
-        this.#underWay.add(index, this.#chargeOf(tree.costs.of(decodeCommand(data))));
+        this.#underWay.add(index, this.#chargeOf(this.#costOf(decodeCommand(data))));
       this.#countedIndex = index;
     }
     return this.#countedIndex === raft.lastIndex;
   }
 
-  #chargeOf({ growth, touches }: Cost): Charge {
-    return { growth, touches, gains: this.#member.tree.costs.gainsOf(touches) };
+  #costOf(command: Command): Cost {
+    return this.#member.tree.costs.of(command, this.#underWay.weightAt);
+  }
+
+  #chargeOf({ growth, touches, weights }: Cost): Charge {
+    return { growth, touches, weights, gains: this.#member.tree.costs.gainsOf(touches) };
   }
 
   #room(): Room {

@@ -1,9 +1,10 @@
-import { addGrowth, type Growth, noGrowth, type Touch } from "@meridian/tree";
+import { addGrowth, type Cost, type Growth, noGrowth, type Touch } from "@meridian/tree";
 
 /** What a command that has not been applied yet may add to the tree. */
 export interface Charge {
   readonly growth: Growth;
   readonly touches: readonly Touch[];
+  readonly weights: Cost["weights"];
   /** See `WriteCosts.gainsOf`. */
   readonly gains: ReadonlyMap<number, number>;
 }
@@ -16,6 +17,16 @@ export class UnderWay {
   /** By log index, in ascending order. */
   readonly #charges = new Map<number, Charge>();
   readonly #gains = new Map<number, number>();
+  /** The most weight that they give to a znode, and how many of them give it one. */
+  readonly #weights = new Map<string, { bytes: number; count: number }>();
+
+  /** Looks up `Cost.weights` among all commands. */
+  readonly weightAt = (key: string): number => this.#weights.get(key)?.bytes ?? 0;
+
+  /** Whether one of them may leave a heavy znode. */
+  get hasHeavy(): boolean {
+    return this.#weights.size > 0;
+  }
 
   /** Adds the command at an index, which is higher than all others. */
   add(index: number, charge: Charge): void {
@@ -46,7 +57,12 @@ export class UnderWay {
     return undefined;
   }
 
-  #count({ growth, touches, gains }: Charge, sign: 1 | -1): void {
+  #count({ growth, touches, weights, gains }: Charge, sign: 1 | -1): void {
+    for (const [key, bytes] of weights) {
+      const known = this.#weights.getOrInsert(key, { bytes, count: 0 });
+      known.bytes = Math.max(known.bytes, bytes);
+      if ((known.count += sign) === 0) this.#weights.delete(key);
+    }
     this.znodes += sign * touches.length;
     this.growth = addGrowth(this.growth, growth, sign);
     for (const [session, gain] of gains) {

@@ -150,3 +150,30 @@ test("the access control list of an imported znode is never refused", async () =
   });
   expect(refusals).toEqual(["refuse", undefined]);
 });
+
+const list = (length: number) => ({
+  entries: [
+    ...times(length, (at) => ({ permissions: 1, scheme: "digest", id: `user${at}:hash` })),
+    { permissions: 31, scheme: "world", id: "anyone" },
+  ],
+});
+const guarded = { create: { path: `${root}/n`, access: list(15_000) } };
+const setGuarded = { set: { path: `${root}/n`, version: -1 } };
+const repeats = {
+  sets: times(40, () => setGuarded),
+  checks: times(300, () => ({ check: { path: `${root}/n`, version: -1 } })),
+  children: times(250, (at) => ({ create: { path: `${root}/n/${at}` } })),
+};
+
+test.for(Object.entries(repeats))(
+  "a long access list counts for each of a short multi's %s",
+  async ([, operations]) => {
+    const { write } = await started({ commandBytes: 8 * mebibyte });
+    const multi = { multi: { operations } };
+    const together = { multi: { operations: [guarded, ...operations] } };
+    expect(await write(together)).toEqual(["TOO_LARGE"]);
+    expect(await write(guarded, multi)).toEqual(["", "TOO_LARGE"]);
+    expect(await write(setGuarded, bush("other", 20))).toEqual(["", ""]);
+    expect(await write(multi)).toEqual(["TOO_LARGE"]);
+  },
+);

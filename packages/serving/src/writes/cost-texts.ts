@@ -2,7 +2,7 @@
 export const costTexts = {
   write: (znodesMax: number, znodes: number): string =>
     `one write may change ${znodesMax} such znodes here, ancestors included, ` +
-    `not ${znodes}: split it, or use shallower paths`,
+    `not ${znodes}: split it, or use shallower paths and shorter ACLs`,
   range: (keysMax: number): string =>
     `one call may delete ${keysMax} keys here: delete the range in parts`,
   owner: (keysMax: number): string =>

@@ -6,12 +6,15 @@ import { isGuestOrCopy } from "../sessions/guests.ts";
 import type { State } from "../state.ts";
 import { addGrowth, footprintAt, type Growth, growthOf, noGrowth } from "./growth.ts";
 import { countAncestors, type Touch, touchesOf, type ZnodeCount } from "./touches.ts";
+import { weigh, type Weights } from "./weights.ts";
 
 /** The most that a command can take, whatever comes before it in the log. Ranges are left out. */
 export interface Cost {
   readonly touches: readonly Touch[];
-  /** The znodes that it changes. Every ancestor that it may create counts. */
+  /** The znodes that it changes. Every ancestor that it may create counts, and every weight. */
   readonly znodes: number;
+  /** The weights of the heavy znodes that it may leave. */
+  readonly weights: Weights;
   /** The heap that it takes until it has been applied and answered. */
   readonly commandBytes: number;
   /** What stays in the tree. */
@@ -41,8 +44,19 @@ export class WriteCosts {
     this.#state = state;
   }
 
-  /** The cost of a command. This takes time in proportion to its length. */
-  of({ operation, owner, session }: Pick<Command, "operation" | "owner" | "session">): Cost {
+  /** Whether a short multi may repeat a large weight; see `weightOf`. */
+  get hasHeavy(): boolean {
+    return this.#state.nodes.hasHeavy;
+  }
+
+  /**
+   * The cost of a command. This takes time in proportion to its length. `coming` looks up the
+   * `weights` of the commands that are ahead of it.
+   */
+  of(
+    { operation, owner, session }: Pick<Command, "operation" | "owner" | "session">,
+    coming: (key: string) => number = () => 0,
+  ): Cost {
     const touches = touchesOf(operation, owner ?? session);
     const deep = touches.filter((touch) => touch.makesAncestors).map(({ path }) => path);
     const changes = countAncestors(deep);
@@ -57,8 +71,10 @@ export class WriteCosts {
       growth = addGrowth(growth, footprintAt(this.#state, path, { dataLength, accessBytes }));
     }
     if (operation.kind === "store") growth = this.#growthOfPart(operation);
+    const { repeatedBytes, given } = weigh(this.#state, operation, touches, coming);
+    changes.znodes += Math.floor(repeatedBytes / changeBytes);
     const commandBytes = heapOfChanges(changes) + otherBytes;
-    return { touches, znodes: changes.znodes, commandBytes, growth };
+    return { touches, znodes: changes.znodes, weights: given, commandBytes, growth };
   }
 
   /** What an operation would add to the tree as it is now, less what it frees. */

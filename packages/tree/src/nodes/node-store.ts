@@ -28,6 +28,7 @@ import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import { switchMark, VersionedRoots } from "../values/versioned-roots.ts";
 import { ViewTable } from "./view-table.ts";
+import { lightBytesMax, weightOf } from "./weight.ts";
 import { nothing, type Znode } from "./znode.ts";
 
 /**
@@ -59,6 +60,8 @@ export class NodeStore {
   readonly switching: Set<string> = new Set();
   /** Whether any node has had a restrictive access control list since this store was built. */
   isGuarded = false;
+  /** Whether any node has been heavy since then; see `weightOf`. */
+  hasHeavy = false;
   /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
   isExact = false;
   /** Whether `goOnRenumbering` has work. */
@@ -177,7 +180,8 @@ export class NodeStore {
     this.#nodes.add(node);
     this.#digest.add(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
-    const { acl } = node;
+    const { acl, merged } = node;
+    if ((acl ?? merged) !== undefined) this.weigh(node);
     if (acl === undefined) return;
     this.#countAccess(node, heapBytesOf(acl));
     this.#setGuarded(node, acl);
@@ -308,12 +312,19 @@ export class NodeStore {
     this.setOwner(node, ephemeralOwner === 0 ? undefined : ephemeralOwner);
     if (change.acl !== node.acl) this.setAccess(node, change.acl);
     node.take(change, this.isExact);
+    if (change.merged !== undefined) this.weigh(node);
+  }
+
+  /** Call this after a node has got another merged value. */
+  weigh(node: Znode): void {
+    this.hasHeavy ||= weightOf(node) > lightBytesMax;
   }
 
   /** Replaces the access control list of a node. The caller must call `touch` first. */
   setAccess(node: Znode, acl: AccessList | undefined): void {
     this.#countAccess(node, heapBytesOf(acl) - heapBytesOf(node.acl));
     node.acl = acl;
+    this.weigh(node);
     this.#setGuarded(node, acl);
   }
 

@@ -179,6 +179,7 @@ export class EventualZones {
     node.vector = merged.seen;
     node.stamp = merged.latest;
     node.merged = merged;
+    this.#nodes.weigh(node);
     this.#removeTombstone(node.path, draft);
   }
 
@@ -360,6 +361,7 @@ export class EventualZones {
    */
   #take(node: Znode, change: Change): void {
     takeValue(node, change);
+    this.#nodes.weigh(node);
     if (node.cversion === 0 && !this.hasEarlierMerges) node.pzxid = node.czxid;
   }
 
