@@ -128,6 +128,11 @@ test("every list is there as `ls` and as `list`", async () => {
   }
 });
 
+test("an apostrophe in the name of a missing file leaves the reason whole", async () => {
+  expect(await run("fleet", "check", "/no/it's.yaml")).toBe(2);
+  expect(written.err).toContain("/no/it's.yaml cannot be read: no such file or directory; create");
+});
+
 test("a file that cannot be read is named once, without the call that failed", async () => {
   expect(await run("fleet", "check", "/no/such.yaml")).toBe(2);
   expect(written.err).toBe(

@@ -53,12 +53,12 @@ test("an authority issues certificates that name their owner, and renews them", 
 });
 
 test("what would lose a key, or make a certificate of no use, is refused", async () => {
-  await expect(issue("n1", { dir, days, ...node })).rejects.toThrow("`meridian certs init`");
+  await expect(issue("n1", { dir, days, ...node })).rejects.toThrow(`certs init --dir ${dir}`);
   await init({ dir, days, platform: "shop" });
   await expect(init({ dir, days, platform: "shop" })).rejects.toThrow("already contains a cert");
   await issue("n1", { dir, days, ...node });
   await expect(issue("n1", { dir, days, ...node })).rejects.toThrow(
-    "`meridian certs renew` to replace",
+    `meridian certs renew n1 --dir ${dir}`,
   );
   await expect(issue("n2", { dir, days, ...node, host: [] })).rejects.toThrow("--host NAME");
   await expect(issue("N 2", { dir, days, ...node })).rejects.toThrow('found "N 2"');

@@ -144,3 +144,9 @@ test("a table aligns its columns by their width on a terminal", () => {
   ];
   expect(table(["NAME", "N"], rows)).toBe("NAME  N\n東京  1\ne\u0301     2\n");
 });
+
+test("the longest word of a multi is read, and a longer text is refused", () => {
+  const line = (mebibytes: number) => `set /a "${"x".repeat(mebibytes * 2 ** 20 - 10)}"`;
+  expect(operationsOf(line(6))).toHaveLength(1);
+  expect(() => operationsOf(line(7))).toThrow("the operations exceed 6 MiB");
+});

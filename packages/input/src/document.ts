@@ -7,7 +7,7 @@ import { dotted, placeholdersIn } from "./text/placeholders.ts";
 import { emptyValuesIn } from "./documents/empty-values.ts";
 import { numberAdvice } from "./documents/number-advice.ts";
 import { plainValue } from "./documents/plain.ts";
-import { ConfigError, type Problem, type Remark } from "./documents/problem.ts";
+import { ConfigError, firstOf, type Problem, type Remark } from "./documents/problem.ts";
 import { parseYaml } from "./documents/yaml-source.ts";
 import { yaml } from "./documents/yaml.ts";
 
@@ -37,11 +37,11 @@ export function readDocument<T>(
   const result = safeParse(schema, value);
   const invalid = result.success
     ? shrunkNumbers(document, schema)
-    : result.error.issues.flatMap((issue) => {
+    : firstOf(result.error.issues).flatMap((issue) => {
         const found = problemsOf(issue, value, schema);
         return found.map((each) => withPlaceholderAdvice(each, value, substituted));
       });
-  const empty = emptyValues(value, mayBeEmpty).filter(({ path }) => {
+  const empty = firstOf(emptyValues(value, mayBeEmpty)).filter(({ path }) => {
     // YAML reads an unquoted `{mode}` as a key without a value. The schema names that cause.
     const isPlaceholder =
       valueAt(value, path) === null && text.includes(`{${String(path.at(-1))}}`);
@@ -49,7 +49,7 @@ export function readDocument<T>(
   });
   const problems = [...invalid, ...empty];
   if (result.success && problems.length === 0) return result.data;
-  const placed = problems.map(({ path, key, message }) => ({
+  const placed = firstOf(problems).map(({ path, key, message }) => ({
     ...place(offsetOf(document, path, key)),
     path: dotted(key === undefined ? path : [...path, key]),
     message,
@@ -94,7 +94,7 @@ function problemsOf(issue: $ZodIssue, root: unknown, schema: $ZodType): readonly
   const found = valueAt(root, path);
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.map((key) => {
+      return firstOf(issue.keys).map((key) => {
         return { path, key, message: unknownKey(key, knownKeys(schema, path)) };
       });
     case "invalid_type": {

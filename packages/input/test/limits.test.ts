@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import * as z from "zod";
+import { readDocument } from "../src/document.ts";
 import { parseJson, parseYaml, readInput, readPem, readText } from "../src/index.ts";
 
 test("a file without an end is refused", async (context) => {
@@ -33,4 +35,23 @@ test.each([
 test("a YAML anchor can serve hundreds of nodes", () => {
   const { value } = parseYaml("fleet.yaml", `- &node {a: 1}\n${"- *node\n".repeat(500)}`);
   expect(value).toHaveLength(501);
+});
+
+const chain = (at: number) => `a${at + 1}: &a${at + 1} ${"[".repeat(200)}*a${at}${"]".repeat(200)}`;
+
+test.each([
+  ["regions: &a {x: *a}", "*a is inside its own value"],
+  ["a: &a {<<: *a}", "*a is inside its own value"],
+  [`a0: &a0 1\n${chain(0)}\n${chain(1)}`, "nested more than 256 levels deep"],
+  [`[${"&a 1, *a, ".repeat(5_001)}]`, "more than 5000 aliases"],
+  ["a: 1\nb: {c: 1, c: 2}", "duplicate key"],
+])("aliases and keys that would have no end are refused (%#)", (text, message) => {
+  expect(() => parseYaml("a.yaml", text)).toThrow(message);
+});
+
+test("of a file's many problems, the first are listed", () => {
+  const text = Array.from({ length: 5_000 }, (_, at) => `k${at}: 1`).join("\n");
+  expect(() => readDocument("a.yaml", text, z.strictObject({}))).toThrow(
+    /^(a\.yaml:\d+:.*\n){200}a\.yaml has more than 200 problems$/,
+  );
 });

@@ -10,6 +10,7 @@ import {
   readPrivateKey,
   replaceFile,
 } from "@meridian/input";
+import { shell } from "@meridian/zones";
 import { identityOfNames, type Identity } from "@meridian/transport";
 
 import type { KeyPair } from "./authority.ts";
@@ -64,7 +65,8 @@ export class CertificateDirectory {
     const { certificate, key } = this.#pair(authorityName);
     if (!existsSync(certificate) || !existsSync(key)) {
       throw new InputError(
-        `${this.path} contains no certificate authority; create one with \`meridian certs init\``,
+        `${this.path} contains no certificate authority; create one with ` +
+          shell`\`meridian certs init --dir ${this.path}\``,
       );
     }
     return { certificate: String(readPem(certificate)), key: String(readPrivateKey(key)) };

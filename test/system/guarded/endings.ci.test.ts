@@ -47,6 +47,21 @@ test("what a command leaves behind ends before the lock is released", async () =
   expect([await holder.ended, holder.stderr]).toEqual([0, expect.stringContaining("left behind")]);
 });
 
+test.each([
+  ["whose main thread has exited", "Thread(target=work).start(); CDLL(None).pthread_exit(None)"],
+  ["that keeps forking anew", "work(lambda: os.fork() and os._exit(0))"],
+])("a child %s ends too", async (_, start) => {
+  const program = `import os, time; from ctypes import CDLL; from threading import Thread
+def work(hop=lambda: 0):
+  print("begun", flush=True); end = time.time() + 15
+  while time.time() < end: time.sleep(0.002); hop()
+  print("survived", flush=True); os._exit(0)
+${start}`;
+  // `ended` waits for the output, which the child shares.
+  const holder = guard(scene.job(), `python3 -c '${program}' & sleep 2`);
+  expect([await holder.ended, holder.stdout]).toEqual([0, "begun\n"]);
+});
+
 test("a child that finishes just after the command is not cut short", async () => {
   const holder = guard(scene.job(), "(sleep 0.1; echo flushed) &");
   expect([await holder.ended, holder.stdout, holder.stderr]).toEqual([0, "flushed\n", ""]);

@@ -55,6 +55,18 @@ test("a lost lock ends the command's children, and spares the shell", async () =
   expect(job.isAlive).toBe(false);
 });
 
+test("a lost lock ends the command while Ctrl-S holds the output", async () => {
+  const job = scene.job();
+  const terminal = typed(job, `exec ${job.command}`, "2m");
+  await job.started();
+  terminal.press("\u0013");
+  await job.endSession();
+  await until("the job has ended", 30_000, () => !job.isAlive || undefined);
+  terminal.press("\u0011");
+  await terminal.printed(prompt(143));
+  expect(terminal.output).not.toContain("not confirmed");
+});
+
 test("after a short Ctrl-Z, the command goes on", async () => {
   const terminal = typed(scene.job(), "echo ask$((1+1)); read code; exit $code", "30s");
   await terminal.printed("ask2");

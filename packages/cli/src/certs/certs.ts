@@ -10,6 +10,7 @@ import {
   viewsOf,
 } from "@meridian/security/certificate-directory";
 import { identityUri, isIdentityPart, type IdentityRole } from "@meridian/transport";
+import { shell } from "@meridian/zones";
 
 import type { Output } from "../command/options.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -61,7 +62,7 @@ export async function issue(name: string, options: IssueOptions): Promise<ExitCo
   if (directory.has(name)) {
     throw usageError(
       `${directory.path} already has a certificate for ${name}; ` +
-        "use `meridian certs renew` to replace it",
+        shell`use \`meridian certs renew ${name} --dir ${directory.path}\` to replace it`,
     );
   }
   checkPart("the name", name);

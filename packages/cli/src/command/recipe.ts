@@ -70,7 +70,7 @@ signal that killed it, or with 3 if the command never ran.
 
 Only the fencing token protects against work beside the next holder:
   - for two seconds after an operator ends the session or deletes the znode
-  - after the machine was paused, or both meridian and its watchdog were killed
+  - after the machine was paused, or neither meridian nor its watchdog could run
   - by another user's process (sudo), a service (docker), or another machine
   - by a child that has lost both its parent and $MERIDIAN_GUARDS; outside
     Linux, by any child that has lost its parent

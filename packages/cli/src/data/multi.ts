@@ -13,6 +13,9 @@ import type { WriteOptions } from "./options.ts";
 import { untilInterrupted, withMeridian } from "./session.ts";
 import { noteProvisional } from "./write.ts";
 
+/** A multi has at most 2 MiB as encoded, which takes more as text. */
+const textLengthMax = 6 * 2 ** 20;
+
 /**
  * `meridian multi`: runs operations atomically. They are read from the arguments, a file or stdin,
  * as lines or JSON. If one fails, none is applied and the outcome of each is reported.
@@ -53,6 +56,8 @@ export async function multi(
 
 /** Parses operations from JSON, or one per line, skipping lines that start with #. */
 export function operationsOf(text: string): readonly MultiOperation[] {
+  if (text.length > textLengthMax)
+    throw usageError(`the operations exceed ${textLengthMax / 2 ** 20} MiB: use several multis`);
   if (isJson(text)) return parseOperationsJson(text);
   return text
     .split("\n")

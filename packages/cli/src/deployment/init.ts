@@ -33,7 +33,7 @@ export function init(file: string, choice: InitChoice): ExitCode {
   const hosts = hostsByNode(starter, choice);
   if (hosts === undefined) {
     writeFileSync(file, starter.text);
-    const check = shell`meridian fleet check ${file}`;
+    const check = shell`meridian fleet check ${file.replace(/^-/, "./-")}`;
     note(`${file} written; fill in your addresses, then run \`${check}\``);
     return exitCodes.ok;
   }

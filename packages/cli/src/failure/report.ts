@@ -43,7 +43,7 @@ export function reportFailure(failure: Failure, output: "text" | "json"): void {
 }
 
 /** Matches Node's system call errors: `ENOENT: no such file or directory, open 'a.yaml'`. */
-const systemCall = /\bE[A-Z0-9]+: ([^,\n]+), [a-z]+(?: '([^'\n]*)')?(?: -> '[^'\n]*')?/g;
+const systemCall = /\bE[A-Z0-9]+: ([^,\n]+), [a-z]+(?: '(.*?)'(?: -> '.*?')?(?=$|[;,)]))?/gm;
 
 /** Shortens system call errors to the reason, plus the path if not already mentioned. */
 function withoutCalls(message: string): string {

@@ -32,7 +32,7 @@ export async function create(
   if (tokens.some((token) => token.name === name)) {
     throw usageError(
       `${file} already has a bearer token for ${name}; ` +
-        shell`revoke it with \`meridian token rm ${name}\``,
+        shell`revoke it with \`meridian token rm ${name} --file ${file}\``,
     );
   }
   const { text, kept } = createSecretToken({ name, groups, from: new Date(), days });

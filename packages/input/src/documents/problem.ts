@@ -13,13 +13,23 @@ export interface Problem {
 /** A message about the value at a dotted path of a file, before its position is known. */
 export type Remark = Pick<Problem, "path" | "message">;
 
-/** An invalid or unreadable configuration file. Reports all of its problems at once. */
+/** The number of problems that an error lists. */
+const listedMax = 200;
+
+/** The findings that are worth explaining: those that an error lists, and one more. */
+export function firstOf<T>(findings: readonly T[]): readonly T[] {
+  return findings.slice(0, listedMax + 1);
+}
+
+/** An invalid or unreadable configuration file. Reports up to 200 of its problems at once. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
   readonly file: string;
   readonly problems: readonly Problem[];
   constructor(file: string, problems: readonly Problem[], options?: ErrorOptions) {
-    super(problems.map((problem) => line(file, problem)).join("\n"), options);
+    const lines = problems.slice(0, listedMax).map((problem) => line(file, problem));
+    if (problems.length > listedMax) lines.push(`${file} has more than ${listedMax} problems`);
+    super(lines.join("\n"), options);
     this.file = file;
     this.problems = problems;
   }

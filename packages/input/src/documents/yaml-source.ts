@@ -3,6 +3,7 @@ import type { Document, YAMLError } from "yaml";
 import { depthMax } from "../text/json.ts";
 import { ConfigError, type Problem } from "./problem.ts";
 import { syntaxAdvice } from "./syntax-advice.ts";
+import { referenceFaults } from "./yaml-references.ts";
 import { yaml } from "./yaml.ts";
 
 /** The parser takes a hundred times the memory of its text. A file of 1,000 zones has 200 KB. */
@@ -26,7 +27,8 @@ export function parseYaml(file: string, text: string): YamlSource {
   checkSize(file, text);
   const { LineCounter, parseDocument } = yaml();
   const counter = new LineCounter();
-  const document = parseDocument(text, { lineCounter: counter, prettyErrors: false, merge: true });
+  const options = { lineCounter: counter, prettyErrors: false, merge: true, uniqueKeys: false };
+  const document = parseDocument(text, options);
   const place = (offset: number): Pick<Problem, "line" | "column"> => {
     const { line, col } = counter.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
@@ -37,11 +39,10 @@ export function parseYaml(file: string, text: string): YamlSource {
     const message = text.trim() === "" ? "the file is empty" : "the file contains only comments";
     throw new ConfigError(file, [{ line: 1, column: 1, path: "", message }]);
   }
-  const [loose] = looseReferences(document);
-  if (loose !== undefined) {
-    const message = `${loose.name} is an undefined alias; put text that begins with * in quotes`;
-    throw new ConfigError(file, [{ ...place(loose.offset), path: "", message }]);
-  }
+  const problems = referenceFaults(document).map(({ offset, message }) => {
+    return { ...place(offset), path: "", message };
+  });
+  if (problems.length > 0) throw new ConfigError(file, problems);
   try {
     return { document, value: document.toJS({ maxAliasCount }), place };
   } catch (cause) {
@@ -93,21 +94,6 @@ function syntaxProblems(
 function inWords({ code, message }: YAMLError): string {
   if (code === "MULTIPLE_DOCS")
     return "a second document begins here; the file must contain only one";
-  if (code === "DUPLICATE_KEY") return "duplicate key";
   if (code === "BLOCK_AS_IMPLICIT_KEY") return "this line is not indented like its siblings";
   return message;
-}
-
-/** Finds aliases such as `*name` that have no preceding anchor. */
-function looseReferences(
-  document: Document,
-): readonly { readonly name: string; readonly offset: number }[] {
-  const found: { name: string; offset: number }[] = [];
-  yaml().visit(document, {
-    Alias: (_, alias) => {
-      if (alias.resolve(document) !== undefined) return;
-      found.push({ name: `*${alias.source}`, offset: alias.range?.[0] ?? 0 });
-    },
-  });
-  return found;
 }

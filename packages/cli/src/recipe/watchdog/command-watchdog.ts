@@ -59,7 +59,8 @@ export class CommandWatchdog {
 
   /** Has the watchdog terminate the command and its children now. */
   terminate(): void {
-    this.#process.stdin?.end();
+    // `end` would wait for the next turn, and a note to a stopped terminal can block this one.
+    this.#process.stdin?.destroy();
   }
 
   /** Has the watchdog terminate what the command, which has exited, leaves behind. */

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync } from "node:fs";
 
 /** A process that is no zombie. */
 export interface LiveProcess {
@@ -17,20 +17,23 @@ export function liveProcesses(): readonly LiveProcess[] {
 }
 
 /** Places in /proc/PID/stat, counted from the field after the program's name. See proc(5). */
-const field = { state: 0, parent: 1, group: 2, session: 3, startTicks: 19 };
+const field = { state: 0, parent: 1, group: 2, session: 3, threads: 17, startTicks: 19 };
 
 function fromProc(): readonly LiveProcess[] {
   const ownStartTicks = Number(statOf("self")[field.startTicks]);
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
-  return pids.flatMap((pid) => {
+  // The youngest come first, since they are the most likely to fork and exit meanwhile.
+  return pids.toReversed().flatMap((pid) => {
     const stat = statOf(pid);
     const isYounger = Number(stat[field.startTicks]) >= ownStartTicks;
-    if (!isYounger || stat[field.state] === "Z") return [];
+    // The state is that of the main thread, which may exit before the others.
+    const hasMain = stat[field.state] !== "Z";
+    if (!isYounger || (!hasMain && Number(stat[field.threads]) <= 1)) return [];
     return {
       pid: Number(pid),
       parent: Number(stat[field.parent]),
       leaders: [Number(stat[field.group]), Number(stat[field.session])],
-      environment: procFile(pid, "environ"),
+      environment: procFile(hasMain ? pid : lastThreadOf(pid), "environ"),
     };
   });
 }
@@ -38,6 +41,13 @@ function fromProc(): readonly LiveProcess[] {
 /** Returns the parent of another process, or "" if /proc does not tell. */
 export function parentOf(pid: number): string {
   return statOf(String(pid))[field.parent] ?? "";
+}
+
+/** The folder of one of a process's threads, below /proc. */
+function lastThreadOf(pid: string): string {
+  return (
+    globSync(`${pid}/task/*`, { cwd: "/proc" }).findLast((it) => it !== `${pid}/task/${pid}`) ?? pid
+  );
 }
 
 function statOf(pid: string): readonly string[] {

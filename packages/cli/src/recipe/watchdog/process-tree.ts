@@ -54,6 +54,8 @@ export class ProcessTree {
       if (leftMs <= 0) return false;
       await sleep(Math.min(pollMs, leftMs));
     }
+    // A signal for a group reaches even a member that no look has caught.
+    this.#signal("SIGKILL");
     return true;
   }
 
@@ -74,6 +76,7 @@ export class ProcessTree {
   }
 
   #signal(signal: NodeJS.Signals): void {
+    if (signal === "SIGKILL" && this.#root !== undefined) signalIfPossible(-this.#root, signal);
     for (const pid of this.#members) signalIfPossible(pid, signal);
   }
 }
