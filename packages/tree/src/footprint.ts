@@ -9,7 +9,7 @@ import type { Incoming } from "./stores/incoming.ts";
  */
 export interface Footprint {
   /**
-   * Estimated size of the nodes, paths, access control lists and sessions, which are on the
+   * Estimated size of the nodes, paths, access control lists, registers and sessions, which are on the
    * JavaScript heap.
    */
   readonly heapBytes: number;
@@ -32,6 +32,7 @@ const snapshotBytesPerNode = 64;
 /** The parts of a tree's state that take memory. */
 interface Measured {
   readonly nodes: NodeStore;
+  readonly eventual: { readonly tombstoneBytes: number };
   readonly sessions: Readonly<SessionUse>;
   readonly requests: { readonly bytes: number };
   readonly identities: { readonly bytes: number };
@@ -41,6 +42,7 @@ interface Measured {
 /** Estimates a tree's memory and disk usage, in constant time. */
 export function footprintOf({
   nodes,
+  eventual,
   sessions,
   requests,
   identities,
@@ -52,6 +54,8 @@ export function footprintOf({
   let nodeBytes = heapOfZnodes({ znodes: size, pathLength }) + accessBytes;
   let storedBytes = nodes.stored.bytes;
   nodeBytes += nodes.stored.count * heapBytesPerStored;
+  const registerBytes = nodes.registerBytes + eventual.tombstoneBytes;
+  nodeBytes += registerBytes;
   for (const { bytes, nodeCount, leases, storedBytes: stored } of stores.incoming.values()) {
     storedBytes += stored;
     dataBytes += bytes;
@@ -62,7 +66,10 @@ export function footprintOf({
     dataBytes,
     storedBytes,
     snapshotBytes:
-      size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + remembered) / 4,
+      size * snapshotBytesPerNode +
+      pathLength +
+      dataBytes +
+      (accessBytes + registerBytes + remembered) / 4,
   };
 }
 

@@ -3,6 +3,7 @@ import type { Operation } from "../command.ts";
 import { type Footprint, heapOfZnodes } from "../footprint.ts";
 import { heapBytesOf } from "../nodes/access-list.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
+import { heapOfRegisterWith } from "../nodes/weight.ts";
 import type { State } from "../state.ts";
 import { compactionRecords } from "../values/versioned-roots.ts";
 import { countAncestors, type Touch, touchesOf } from "./touches.ts";
@@ -16,7 +17,9 @@ export const noGrowth: Growth = { heapBytes: 0, dataBytes: 0, storedBytes: 0 };
 /** The size of a znode. An absent one has none. */
 interface Size {
   readonly dataLength: number;
+  /** The heap of its access control list, and that of its register. */
   readonly accessBytes: number;
+  readonly registerBytes?: number;
 }
 
 /** Maximum size of the path, data and access control list of a lock's or an election's node. */
@@ -46,9 +49,9 @@ export function growthOf(state: State, operation: Operation, exceptLocks: boolea
   for (const touch of touchesOf(operation, 0)) {
     if (isOfPlatform(nodes, touch) || (exceptLocks && isOfLock(nodes, touch))) continue;
     const { path, isSequential = false } = touch;
-    const known = sizes.has(path) ? sizes.get(path) : sizeAt(nodes, path);
+    const known = sizes.has(path) ? sizes.get(path) : sizeAt(state, path);
     const before = isSequential ? undefined : known;
-    const after = sizeAfter(nodes, touch, before);
+    const after = sizeAfter(state, touch, before);
     if (!isSequential && !hasBranches) sizes.set(path, after);
     if (before === undefined && touch.makesAncestors === true) orphans.push(path);
     const own = addGrowth(footprintAt(state, path, after), footprintAt(state, path, before), -1);
@@ -62,32 +65,41 @@ export function growthOf(state: State, operation: Operation, exceptLocks: boolea
 export function footprintAt(state: State, path: string, size: Size | undefined): Growth {
   if (size === undefined) return noGrowth;
   const { valueStore, storedBytesMin } = state.nodes;
-  const { dataLength, accessBytes } = size;
+  const { dataLength, accessBytes, registerBytes = 0 } = size;
   const isLarge = valueStore !== undefined && dataLength >= storedBytesMin;
   const isStored = isLarge && state.zones.ownership(path).cluster !== undefined;
   return {
-    heapBytes: heapOfZnodes({ znodes: 1, pathLength: path.length }) + accessBytes,
+    heapBytes: heapOfZnodes({ znodes: 1, pathLength: path.length }) + accessBytes + registerBytes,
     dataBytes: dataLength,
     storedBytes: isStored ? dataLength : 0,
   };
 }
 
-function sizeAt(nodes: NodeStore, path: string): Size | undefined {
-  const node = nodes.get(path);
-  return node && { dataLength: node.dataLength, accessBytes: heapBytesOf(node.acl) };
+/** Estimates the heap of the register that a znode with this data has. Only eventual zones do. */
+export function registerBytesAt({ zones }: State, path: string, data: Uint8Array): number {
+  const { cluster, zone } = zones.ownership(path);
+  return cluster === undefined ? heapOfRegisterWith(data, zone.conflict) : 0;
 }
 
-function sizeAfter(nodes: NodeStore, touch: Touch, before: Size | undefined): Size | undefined {
-  const { path, effect } = touch;
+function sizeAt(state: State, path: string): Size | undefined {
+  const node = state.nodes.get(path);
+  if (node === undefined) return undefined;
+  const registerBytes = node.stamp === undefined ? 0 : registerBytesAt(state, path, node.data);
+  return { dataLength: node.dataLength, accessBytes: heapBytesOf(node.acl), registerBytes };
+}
+
+function sizeAfter(state: State, touch: Touch, before: Size | undefined): Size | undefined {
+  const { path, effect, data } = touch;
   if (effect === "remove") {
     // A key with keys below it loses only its value.
-    const stays = before !== undefined && (nodes.get(path)?.numChildren ?? 0) > 0;
+    const stays = before !== undefined && (state.nodes.get(path)?.numChildren ?? 0) > 0;
     return stays ? { ...before, dataLength: 0 } : undefined;
   }
   if (effect === (before === undefined ? "update" : "create")) return before;
   return {
-    dataLength: touch.dataLength ?? before?.dataLength ?? 0,
+    dataLength: data?.byteLength ?? before?.dataLength ?? 0,
     accessBytes: touch.accessBytes ?? before?.accessBytes ?? 0,
+    registerBytes: data ? registerBytesAt(state, path, data) : (before?.registerBytes ?? 0),
   };
 }
 
@@ -102,16 +114,17 @@ function gainsOf({ heapBytes, dataBytes, storedBytes }: Growth): Growth {
 
 /** Whether a part writes a small node that ends with its session, or a container for such nodes. */
 function isOfLock(nodes: NodeStore, touch: Touch): boolean {
-  const { path, effect, dataLength = 0, accessBytes = 0 } = touch;
-  if (effect === "remove" || path.length + dataLength + accessBytes > lockBytesMax) return false;
+  const { path, effect, data, accessBytes = 0 } = touch;
+  if (effect === "remove" || path.length + (data?.byteLength ?? 0) + accessBytes > lockBytesMax)
+    return false;
   if (effect === "create") return touch.isTransient === true;
   return (touch.owner ?? nodes.get(path)?.owner ?? 0) !== 0;
 }
 
 /** Whether a part writes a system table, or a small record of a compaction, which frees space. */
-function isOfPlatform(nodes: NodeStore, { path, effect, dataLength = 0 }: Touch): boolean {
+function isOfPlatform(nodes: NodeStore, { path, effect, data }: Touch): boolean {
   if (path.startsWith(`${tablesPath}/`)) return true;
-  if (effect !== "put" || dataLength > lockBytesMax) return false;
+  if (effect !== "put" || (data?.byteLength ?? 0) > lockBytesMax) return false;
   const root = nodes.versioned.rootOf(path);
   return compactionRecords.some((name) => path === `${root}/${name}`);
 }

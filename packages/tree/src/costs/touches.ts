@@ -8,8 +8,8 @@ export interface Touch {
   readonly path: string;
   /** `create` needs an absent znode, `update` a present one, and `put` takes both. */
   readonly effect: "create" | "update" | "put" | "remove";
-  /** Length of the new data. If undefined, the data stays. */
-  readonly dataLength?: number | undefined;
+  /** The new data. If undefined, the data stays. */
+  readonly data?: Uint8Array | undefined;
   /** The heap of the new access control list. If undefined, the list stays. */
   readonly accessBytes?: number;
   readonly makesAncestors?: boolean;
@@ -46,7 +46,7 @@ function touchOf(
       return {
         path,
         effect: "create",
-        dataLength: part.data.byteLength,
+        data: part.data,
         accessBytes: heapBytesOf(part.acl),
         makesAncestors: part.parents,
         isSequential: part.mode.endsWith("sequential"),
@@ -55,10 +55,10 @@ function touchOf(
       };
     case "put": {
       const { data, owner } = part;
-      return { path, effect: "put", dataLength: data?.byteLength, makesAncestors: true, owner };
+      return { path, effect: "put", data, makesAncestors: true, owner };
     }
     case "set":
-      return { path, effect: "update", dataLength: part.data.byteLength };
+      return { path, effect: "update", data: part.data };
     case "set-acl":
       return { path, effect: "update", accessBytes: heapBytesOf(part.acl) };
     case "delete":
@@ -73,7 +73,7 @@ function touchOf(
 
 function touchOfChange({ kind, path, data, acl }: Change): Touch {
   if (kind === "deleted") return { path, effect: "remove" };
-  return { path, effect: "put", dataLength: data.byteLength, accessBytes: heapBytesOf(acl) };
+  return { path, effect: "put", data, accessBytes: heapBytesOf(acl) };
 }
 
 /** A number of znodes, and the total length of their paths. */

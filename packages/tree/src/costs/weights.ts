@@ -2,6 +2,7 @@ import { parentOf } from "@meridian/zones";
 import type { Operation } from "../command.ts";
 import { lightBytesMax, weightOf } from "../nodes/weight.ts";
 import type { State } from "../state.ts";
+import { registerBytesAt } from "./growth.ts";
 import type { Touch } from "./touches.ts";
 
 /** The weights that commands may give to znodes, by `keyOf` their paths. See `weightOf`. */
@@ -9,8 +10,6 @@ export type Weights = ReadonlyMap<string, number>;
 
 /** Asking an access control list takes this share of the time that its weight stands for. */
 const readShare = 1 / 64;
-/** The most weight of a merged value, for each byte of its data. */
-const mergedFactor = 24;
 
 /** A sequential znode has the key of the path that its create names. */
 function keyOf(path: string): string {
@@ -58,10 +57,8 @@ export function weigh(
   return { repeatedBytes: touches.length + asked.length > 1 ? bytes : 0, given: heavy };
 }
 
-function weightGivenBy({ zones }: State, touch: Touch): number {
-  const { path, dataLength = 0, accessBytes = 0 } = touch;
-  const isMerged = dataLength > 0 && zones.ownership(path).zone.conflict !== "lww";
-  return accessBytes + (isMerged ? mergedFactor * dataLength : 0);
+function weightGivenBy(state: State, { path, data, accessBytes = 0 }: Touch): number {
+  return accessBytes + (data === undefined ? 0 : registerBytesAt(state, path, data));
 }
 
 /** The paths that an operation checks or compares. */

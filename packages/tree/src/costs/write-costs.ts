@@ -4,7 +4,14 @@ import { directoryOf } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import { isGuestOrCopy } from "../sessions/guests.ts";
 import type { State } from "../state.ts";
-import { addGrowth, footprintAt, type Growth, growthOf, noGrowth } from "./growth.ts";
+import {
+  addGrowth,
+  footprintAt,
+  type Growth,
+  growthOf,
+  noGrowth,
+  registerBytesAt,
+} from "./growth.ts";
 import { countAncestors, type Touch, touchesOf, type ZnodeCount } from "./touches.ts";
 import { weigh, type Weights } from "./weights.ts";
 
@@ -26,6 +33,8 @@ export interface Cost {
  * event. Up to 1,400 bytes were measured without a watcher.
  */
 const changeBytes = 1_792;
+/** A register exists as parsed data, as a merged value, and as text for the history. */
+const registerCopies = 3;
 /** The heap of a part's result, which its session remembers. See `sizeOfResult`. */
 const resultBytes = { plain: 96, withStat: 352 };
 /** Results up to this size are not growth, so that a small multi works on a full tree. */
@@ -63,12 +72,15 @@ export class WriteCosts {
     const results = resultBytesOf(operation);
     let growth = { ...noGrowth, heapBytes: heapOfZnodes(changes) + results };
     let otherBytes = results;
-    for (const { path, effect, dataLength = 0, accessBytes = 0 } of touches) {
+    for (const { path, effect, data, accessBytes = 0 } of touches) {
       changes.znodes += 1;
       changes.pathLength += path.length;
       otherBytes += accessBytes;
       if (effect === "remove") continue;
-      growth = addGrowth(growth, footprintAt(this.#state, path, { dataLength, accessBytes }));
+      const registerBytes = data === undefined ? 0 : registerBytesAt(this.#state, path, data);
+      otherBytes += registerCopies * registerBytes;
+      const size = { dataLength: data?.byteLength ?? 0, accessBytes, registerBytes };
+      growth = addGrowth(growth, footprintAt(this.#state, path, size));
     }
     if (operation.kind === "store") growth = this.#growthOfPart(operation);
     const { repeatedBytes, given } = weigh(this.#state, operation, touches, coming);

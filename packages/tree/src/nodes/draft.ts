@@ -136,6 +136,7 @@ export class Draft {
     this.#touch(node);
     this.#nodes.setData(node, data);
     edit(node);
+    this.#nodes.weigh(node);
     this.#record(node.change("changed"));
   }
 

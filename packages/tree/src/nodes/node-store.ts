@@ -28,7 +28,7 @@ import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import { switchMark, VersionedRoots } from "../values/versioned-roots.ts";
 import { ViewTable } from "./view-table.ts";
-import { lightBytesMax, weightOf } from "./weight.ts";
+import { heapOfRegister, lightBytesMax, weightOf } from "./weight.ts";
 import { nothing, type Znode } from "./znode.ts";
 
 /**
@@ -62,6 +62,9 @@ export class NodeStore {
   isGuarded = false;
   /** Whether any node has been heavy since then; see `weightOf`. */
   hasHeavy = false;
+  /** The sum of `heapOfRegister` over all nodes. */
+  registerBytes = 0;
+  readonly #registers = new Map<Znode, number>();
   /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
   isExact = false;
   /** Whether `goOnRenumbering` has work. */
@@ -180,8 +183,8 @@ export class NodeStore {
     this.#nodes.add(node);
     this.#digest.add(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
-    const { acl, merged } = node;
-    if ((acl ?? merged) !== undefined) this.weigh(node);
+    const { acl, stamp } = node;
+    if ((acl ?? stamp) !== undefined) this.weigh(node);
     if (acl === undefined) return;
     this.#countAccess(node, heapBytesOf(acl));
     this.#setGuarded(node, acl);
@@ -227,6 +230,7 @@ export class NodeStore {
       this.#setGuarded(node, undefined);
     }
     if (this.stored.count > 0) this.#countStored(node, -1);
+    if (this.#registers.size > 0) this.#countRegister(node, 0);
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
     if (parent === undefined) return;
@@ -312,12 +316,19 @@ export class NodeStore {
     this.setOwner(node, ephemeralOwner === 0 ? undefined : ephemeralOwner);
     if (change.acl !== node.acl) this.setAccess(node, change.acl);
     node.take(change, this.isExact);
-    if (change.merged !== undefined) this.weigh(node);
+    if (change.stamp !== undefined || this.#registers.size > 0) this.weigh(node);
   }
 
-  /** Call this after a node has got another merged value. */
+  /** Call this after a node that is in the tree has got another stamp or merged value. */
   weigh(node: Znode): void {
     this.hasHeavy ||= weightOf(node) > lightBytesMax;
+    this.#countRegister(node, heapOfRegister(node));
+  }
+
+  #countRegister(node: Znode, bytes: number): void {
+    this.registerBytes += bytes - (this.#registers.get(node) ?? 0);
+    if (bytes === 0) this.#registers.delete(node);
+    else this.#registers.set(node, bytes);
   }
 
   /** Replaces the access control list of a node. The caller must call `touch` first. */

@@ -37,9 +37,11 @@ import {
   newHash,
   subtractHash,
 } from "../nodes/hash.ts";
+import { heapOfZnodes } from "../footprint.ts";
 import { hashValue } from "../nodes/node-digest.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { Stat } from "../nodes/stat.ts";
+import { heapOfRegister } from "../nodes/weight.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { lossId } from "./journal.ts";
 
@@ -70,6 +72,8 @@ export class EventualZones {
   #forgotten: Vector = new Map();
   /** Whether the command that is being applied has `hasEarlierMerges`. */
   hasEarlierMerges = false;
+  /** The heap of all tombstones. */
+  tombstoneBytes = 0;
 
   constructor(nodes: NodeStore) {
     this.#nodes = nodes;
@@ -154,7 +158,9 @@ export class EventualZones {
     const before = this.#tombstones.get(node.path);
     const vector = this.#vector(node.vector ?? before?.stat.vector, draft.index);
     const stamp = this.#stamp(node.stamp ?? before?.stamp, draft);
+    const isFirst = node.stamp === undefined || node.merged !== undefined;
     node.mark(stamp, vector);
+    if (isFirst) this.#nodes.weigh(node);
     this.#removeTombstone(node.path, draft);
   }
 
@@ -179,7 +185,8 @@ export class EventualZones {
     node.vector = merged.seen;
     node.stamp = merged.latest;
     node.merged = merged;
-    this.#nodes.weigh(node);
+    // A new node is weighed when it enters the tree.
+    if (this.#nodes.get(node.path) === node) this.#nodes.weigh(node);
     this.#removeTombstone(node.path, draft);
   }
 
@@ -361,7 +368,6 @@ export class EventualZones {
    */
   #take(node: Znode, change: Change): void {
     takeValue(node, change);
-    this.#nodes.weigh(node);
     if (node.cversion === 0 && !this.hasEarlierMerges) node.pzxid = node.czxid;
   }
 
@@ -454,6 +460,7 @@ export class EventualZones {
     const before = this.#tombstones.get(path);
     this.#forget(before);
     this.#tombstones.set(path, change);
+    this.tombstoneBytes += heapOfTombstone(change);
     addHash(this.#sum, hashOfTombstone(change));
     draft?.undo(() => {
       this.#forget(change);
@@ -471,6 +478,7 @@ export class EventualZones {
   #forget(change: Change | undefined): void {
     if (change === undefined) return;
     this.#tombstones.delete(change.path);
+    this.tombstoneBytes -= heapOfTombstone(change);
     subtractHash(this.#sum, hashOfTombstone(change));
   }
 
@@ -510,6 +518,10 @@ function statAfter(stat: Stat, merged: ReplicatedValue, isReplaced: boolean, nod
   }
   if (isReplaced) return stat;
   return { ...stat, ...lineage, vector, mzxid: vector.get(latest.region) ?? 0, mtimeMs: latest.ms };
+}
+
+function heapOfTombstone(change: Change): number {
+  return heapOfZnodes({ znodes: 1, pathLength: change.path.length }) + heapOfRegister(change);
 }
 
 /** Copies the register's fields to a node. */
