@@ -319,6 +319,13 @@ test("a web page is not taken for an empty listing", async () => {
   await expect((await openStore("s3://copies")).list()).rejects.toThrow("returned no listing");
 });
 
+test("a web page is not taken for the confirmation of a write", async () => {
+  await s3((response) => void response.end("<html><body>Please log in</body></html>"));
+  withKeys();
+  const store = await openStore("s3://copies");
+  await expect(store.write("a", content)).rejects.toThrow("s3://copies answered with a page");
+});
+
 test("a store that is busy from the start gets all retries, with a limit of months", async () => {
   const warn = vi.spyOn(process, "emitWarning");
   onTestFinished(() => warn.mockRestore());

@@ -2,6 +2,7 @@ import { Directory } from "@meridian/client/rules";
 import { backupRemedy } from "@meridian/control/health";
 import { backupCoverage } from "@meridian/tree";
 import type { IBackupStatus, IReportedBackup, IZoneBackup } from "@meridian/wire";
+import { shell } from "@meridian/zones";
 import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { NodeView } from "../node-view.ts";
@@ -97,7 +98,8 @@ function noticesOf(report: IReportedBackup): readonly Finding[] {
   const subject = `the backup of ${cluster}${location && ` to ${location}`}`;
   if (silentMs <= ageMsMax)
     return report.fault ? [notice("backup", cluster, `${subject} fails: ${report.fault}`)] : [];
-  const remedy = "start its agent, or run `meridian backup forget`";
+  const forget = shell`\`meridian backup forget ${location || "LOCATION"}\``;
+  const remedy = `start its agent, or run ${forget}`;
   const text = `${subject} has not reported for ${durationText(silentMs)}: ${remedy}`;
   return [notice("backup", cluster, text)];
 }

@@ -7,6 +7,7 @@ import {
   ListObjectsV2Command,
   type ListObjectsV2CommandOutput,
   PutObjectCommand,
+  type PutObjectCommandInput,
   type S3Client,
 } from "@aws-sdk/client-s3";
 import { OperatorError } from "@meridian/input";
@@ -66,11 +67,30 @@ export class S3Store implements BackupStore {
     const checksum = createHash("md5").update(content).digest("base64");
     const object = { ...this.#placeOf(name), Body: content, ContentMD5: checksum };
     await this.#retried((client) =>
-      client.send(new PutObjectCommand(object)).catch((error: Failure) => {
+      client.send(this.#putOf(object)).catch((error: Failure) => {
         if (!isRejection(error)) onAbandoned?.();
         throw error;
       }),
     );
+  }
+
+  /** A store confirms a write with an ETag and no content. A proxy's login page has it reversed. */
+  #putOf(object: PutObjectCommandInput): PutObjectCommand {
+    const put = new PutObjectCommand(object);
+    put.middlewareStack.add(
+      (next) => async (request) => {
+        const answer = await next(request);
+        const { headers } = answer.response as { readonly headers: Record<string, string> };
+        const isPage =
+          Number(headers["content-length"]) > 0 || headers["content-type"]?.includes("html");
+        if (headers["etag"] !== undefined || isPage !== true) return answer;
+        const why =
+          "answered with a page, and has stored nothing: check the endpoint and the proxy";
+        throw new OperatorError("IO", `${this.location} ${why}`);
+      },
+      { step: "build" },
+    );
+    return put;
   }
 
   read(name: string): Promise<Buffer | undefined> {
