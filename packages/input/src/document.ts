@@ -149,8 +149,8 @@ function withPlaceholderAdvice(
   const { path, key, message } = finding;
   const found = valueAt(root, path);
   // Without quotes, YAML reads `{region}` as a map with one key and no value.
-  const [, unquoted] = /^\{"([^"]+)":null\}$/.exec(show(found)) ?? [];
-  const written = unquoted === undefined || key !== undefined ? found : `{${unquoted}}`;
+  const [, unquoted] = /^\{"([^"]+)":null\}$/.exec(key === undefined ? show(found) : "") ?? [];
+  const written = unquoted === undefined ? found : `{${unquoted}}`;
   const texts = [key ?? path.at(-1), typeof written === "string" ? written : ""];
   const stray = placeholdersIn(texts).find(({ text }) => !substituted.includes(text));
   if (stray === undefined || message.includes("is not expanded")) return finding;
