@@ -9,8 +9,8 @@ import type { Incoming } from "./stores/incoming.ts";
  */
 export interface Footprint {
   /**
-   * Estimated size of the nodes, paths, access control lists, registers and sessions, which are on the
-   * JavaScript heap.
+   * Estimated size of the nodes, paths, access control lists, registers and sessions, which are on
+   * the JavaScript heap.
    */
   readonly heapBytes: number;
   /** Size of the nodes' data, which is outside of the heap. */

@@ -64,10 +64,10 @@ function fieldsOf(bytes: Uint8Array): readonly Field[] {
     if (fields.length === fieldsMax) throw new WireError("TOO_MANY_PARTS", "too many fields");
     const start = reader.pos;
     const tag = reader.tag();
-    const [number, type, middle] = [tag >>> 3, tag & 7, reader.pos];
-    const end = reader.skipType(type, 0, number).pos;
-    const [whole, value] = [bytes.subarray(start, end), bytes.subarray(middle, end)];
-    fields.push({ number, type, whole, value });
+    const valueAt = reader.pos;
+    const end = reader.skipType(tag & 7, 0, tag >>> 3).pos;
+    const whole = bytes.subarray(start, end);
+    fields.push({ number: tag >>> 3, type: tag & 7, whole, value: bytes.subarray(valueAt, end) });
   }
   return fields;
 }

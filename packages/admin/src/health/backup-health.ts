@@ -1,8 +1,7 @@
 import { Directory } from "@meridian/client/rules";
 import { backupRemedy } from "@meridian/control/health";
-import { backupCoverage } from "@meridian/tree";
+import { backupCoverage, shell } from "@meridian/tree";
 import type { IBackupStatus, IReportedBackup, IZoneBackup } from "@meridian/wire";
-import { shell } from "@meridian/zones";
 import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { NodeView } from "../node-view.ts";

@@ -69,7 +69,8 @@ meridian exits with the command's exit code, with 128 plus the number of the
 signal that killed it, or with 3 if the command never ran.
 
 Only the fencing token protects against work beside the next holder:
-  - for two seconds after an operator ends the session or deletes the znode
+  - for two seconds after an operator ends the session or deletes the znode; if
+    meridian is stopped, until the session would have timed out
   - after the machine was paused, or neither meridian nor its watchdog could run
   - by another user's process (sudo), a service (docker), or another machine
   - by a child that has lost both its parent and $MERIDIAN_GUARDS; outside

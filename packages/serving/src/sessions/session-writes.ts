@@ -169,8 +169,7 @@ export class SessionWrites {
   /** Checks a write and submits it. */
   write(call: MeridianCall): void {
     const { request, caller } = call;
-    const isCut = request.multi !== undefined && isOutline(request);
-    const operation = isCut ? tooManyParts : operationOf(request);
+    const operation = isOutline(request) ? tooManyParts : operationOf(request);
     const refusal = this.#refuse(call, operation);
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.

@@ -96,10 +96,13 @@ function sizeAfter(state: State, touch: Touch, before: Size | undefined): Size |
     return stays ? { ...before, dataLength: 0 } : undefined;
   }
   if (effect === (before === undefined ? "update" : "create")) return before;
+  const kept = before ?? { dataLength: 0, accessBytes: 0 };
+  const accessBytes = touch.accessBytes ?? kept.accessBytes;
+  if (data === undefined) return { ...kept, accessBytes };
   return {
-    dataLength: data?.byteLength ?? before?.dataLength ?? 0,
-    accessBytes: touch.accessBytes ?? before?.accessBytes ?? 0,
-    registerBytes: data ? registerBytesAt(state, path, data) : (before?.registerBytes ?? 0),
+    dataLength: data.byteLength,
+    accessBytes,
+    registerBytes: registerBytesAt(state, path, data),
   };
 }
 
