@@ -27,4 +27,5 @@ export interface PlainTree<Receipt = unknown> {
 }
 
 /** The part of a `ChildList` that such procedures use. */
-export type PlainList = Pick<ChildList, "children" | "more" | "isMixed">;
+export type PlainList = Pick<ChildList, "children" | "more" | "isMixed"> &
+  Partial<Pick<ChildList, "stat">>;

@@ -3,6 +3,7 @@ import { accountsName } from "@meridian/zones";
 import { failUnsent } from "../connection/request-error.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../options.ts";
 import type { PlainList, PlainTree } from "./plain-tree.ts";
+import type { Stat } from "./receipt.ts";
 import { MultiError } from "./result.ts";
 
 /**
@@ -43,12 +44,10 @@ export async function deleteSubtree<Receipt>(
   };
   for (let round = 1; ; round += 1) {
     try {
-      for await (const below of descendants(client, path, { ...how, consistency })) {
+      for await (const each of subtree(client, path, { ...how, consistency })) {
         if (portion.length === portionMax) await flush();
-        portion.push(below);
+        portion.push(each);
       }
-      if (portion.length === portionMax) await flush();
-      portion.push(path);
       return await flush();
     } catch (error) {
       if (!wasOvertaken(error) || round === roundsMax) throw error;
@@ -80,37 +79,47 @@ function wasOvertaken(error: unknown): boolean {
 }
 
 /**
- * Yields the paths below a node, children before their parents. The accounts of an etcd root come
- * after its keys, which they guard.
+ * Yields the paths at and below a node, children before their parents. The accounts of an etcd root
+ * come after its keys, which they guard.
  */
-async function* descendants(
+async function* subtree(
   client: Client,
   path: string,
   how: ReadOptions,
 ): AsyncGenerator<string, void> {
-  let accounts: string | undefined;
+  let accounts: Iterable<string> | AsyncIterable<string> = [];
+  let isKept = true;
   for (let after: string | undefined = ""; after !== undefined;) {
     const wanted = { ...how, withStats: true, limit: pageMax, startAfter: after };
     const page: PlainList = await client.children(path, wanted);
+    if (after === "") isKept = how.consistency === "strict" || !isImplied(page.stat);
     for (const { name, stat } of page.children) {
       const below = `${path}/${name}`;
-      if ((stat?.numChildren ?? 0) > 0) yield* descendantsOf(client, below, how);
-      if (name === accountsName) accounts = below;
+      const hasChildren = (stat?.numChildren ?? 0) > 0;
+      if (name === accountsName)
+        accounts = hasChildren ? subtreeIfAny(client, below, how) : [below];
+      else if (hasChildren) yield* subtreeIfAny(client, below, how);
       else yield below;
     }
     after = page.more ? page.children.at(-1)?.name : undefined;
   }
-  if (accounts !== undefined) yield accounts;
+  yield* accounts;
+  if (isKept) yield path;
 }
 
-/** Like `descendants`, but empty if another client has deleted the node in the meantime. */
-async function* descendantsOf(
+/** Whether a node of an eventual zone exists only for its children, and goes with the last one. */
+function isImplied(stat: Stat | undefined): boolean {
+  return stat?.czxid === 0 && stat.mzxid === 0 && stat.numChildren > 0;
+}
+
+/** Like `subtree`, but empty if another client has deleted the node in the meantime. */
+async function* subtreeIfAny(
   client: Client,
   path: string,
   how: ReadOptions,
 ): AsyncGenerator<string, void> {
   try {
-    yield* descendants(client, path, how);
+    yield* subtree(client, path, how);
   } catch (error) {
     if (!hasCode(error, "NO_NODE")) throw error;
   }
