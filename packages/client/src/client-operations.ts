@@ -289,8 +289,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Starts new sessions after SESSION_EXPIRED. The ephemeral znodes of the expired sessions are
-   * gone.
+   * Lets writes go on after SESSION_EXPIRED, by releasing all that the expired sessions held. Their
+   * ephemeral znodes are gone.
    */
   renew(): void {
     for (const pipeline of this.#context.pipelines.sessions()) pipeline.renew();

@@ -24,6 +24,7 @@ import {
   type PersistentNodeOptions,
 } from "./recipes/membership/persistent-node.ts";
 import { DelayQueue, PriorityQueue, Queue, type QueueOptions } from "./recipes/queues/queue.ts";
+import type { RecipeContext } from "./recipes/recipe-context.ts";
 import type { RenewingClient } from "./recipes/renewing-client.ts";
 import {
   type ConflictResolver,
@@ -49,6 +50,8 @@ import type { UnreleasedSession } from "./sessions/session.ts";
 export class Meridian extends ClientOperations {
   readonly #parts: ClientParts;
   readonly #recipes: WriterContext;
+  /** The context of the recipes that hand out holds. */
+  readonly #holding: RecipeContext;
 
   /** Use `connect` instead of calling this constructor. */
   constructor(context: ClientContext, parts: ClientParts) {
@@ -58,6 +61,7 @@ export class Meridian extends ClientOperations {
     const writers = new SharedWriters(renewing);
     const assertOpen = (): void => this.assertOpen();
     this.#recipes = { ...context, client: writingAtHome(this), renewing, writers, assertOpen };
+    this.#holding = { ...this.#recipes, client: writingAtHome(this, { isForHold: true }) };
   }
 
   /**
@@ -65,12 +69,12 @@ export class Meridian extends ClientOperations {
    * or regional zone.
    */
   lock(path: string): Lock {
-    return new Lock(this.#recipes, path);
+    return new Lock(this.#holding, path);
   }
 
   /** A read/write lock, held by many readers or one writer. Requires a strict or regional zone. */
   readWriteLock(path: string): ReadWriteLock {
-    return new ReadWriteLock(this.#recipes, path);
+    return new ReadWriteLock(this.#holding, path);
   }
 
   /**
@@ -79,7 +83,7 @@ export class Meridian extends ClientOperations {
    * @throws {MeridianError} BAD_ARGUMENTS if the number is out of range.
    */
   semaphore(path: string, permits: number): Semaphore {
-    return new Semaphore(this.#recipes, path, permits);
+    return new Semaphore(this.#holding, path, permits);
   }
 
   /** A barrier that blocks clients while it is raised. Requires a strict or regional zone. */
@@ -93,7 +97,7 @@ export class Meridian extends ClientOperations {
    * @throws {MeridianError} BAD_ARGUMENTS if the count is out of range.
    */
   doubleBarrier(path: string, count: number): DoubleBarrier {
-    return new DoubleBarrier(this.#recipes, path, count);
+    return new DoubleBarrier(this.#holding, path, count);
   }
 
   /**
@@ -101,7 +105,7 @@ export class Meridian extends ClientOperations {
    * Requires a strict or regional zone.
    */
   election(path: string): Election {
-    return new Election(this.#recipes, path);
+    return new Election(this.#holding, path);
   }
 
   /** Keeps a local cache of a znode and everything below it, which can be read synchronously. */

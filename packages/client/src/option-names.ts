@@ -154,5 +154,5 @@ export const optionNames = {
   move: ["deadlineMs", "signal", "onStep", "onCopying"],
   removal: ["deadlineMs", "signal", "dryRun", "force"],
   /** Options that only the SDK's own recipes pass. */
-  internal: ["pinned", "queue", "atHomeOnly", "origins", "layout"],
+  internal: ["pinned", "queue", "atHomeOnly", "isForHold", "origins", "layout"],
 } as const;

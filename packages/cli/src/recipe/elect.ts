@@ -24,21 +24,14 @@ export async function elect(
   const orphaned = options.outliveParent === true ? never() : parentGone();
   const session = sessionOf(options);
   return withMeridian(session, async (meridian) => {
-    for (;;) {
-      try {
-        const deadlineMs = Math.max(0, untilMs - performance.now());
-        await using leadership = await waiting(orphaned, (signal) =>
-          meridian.election(path).elect({ data, signal, deadlineMs }),
-        );
-        return await runGuarded(command, leadership, orphaned, session.sessionTimeoutMs);
-      } catch (error) {
-        if (hasCode(error, "DEADLINE") && performance.now() >= untilMs) {
-          const message = `${path}: not elected within ${waitMs} ms`;
-          throw new CommandError(exitCodes.unavailable, "DEADLINE", message, { cause: error });
-        }
-        if (!hasCode(error, "SESSION_EXPIRED")) throw error;
-        meridian.renew();
-      }
-    }
+    const deadlineMs = Math.max(0, untilMs - performance.now());
+    await using leadership = await waiting(orphaned, (signal) =>
+      meridian.election(path).elect({ data, signal, deadlineMs }),
+    ).catch((error: unknown) => {
+      if (!hasCode(error, "DEADLINE") || performance.now() < untilMs) throw error;
+      const message = `${path}: not elected within ${waitMs} ms`;
+      throw new CommandError(exitCodes.unavailable, "DEADLINE", message, { cause: error });
+    });
+    return await runGuarded(command, leadership, orphaned, session.sessionTimeoutMs);
   });
 }

@@ -42,6 +42,8 @@ export interface Submission {
   readonly origins: readonly string[];
   /** For a request to the owner of a path, that path; see `ClientPipeline.recall`. */
   readonly ownedPath?: string | undefined;
+  /** See `Pinned.isForHold`. */
+  readonly isForHold?: boolean | undefined;
   readonly settle: Settle;
 }
 
@@ -54,6 +56,7 @@ export class PendingRequest implements Submission {
   readonly isFinal: boolean;
   readonly origins: readonly string[];
   readonly ownedPath: string | undefined;
+  declare readonly isForHold?: true;
   readonly settle: Settle;
   /** The original draft. The copy in flight belongs to the stream. */
   readonly request: DraftRequest;
@@ -94,6 +97,7 @@ export class PendingRequest implements Submission {
     this.isFinal = submission.isFinal;
     this.origins = submission.origins;
     this.ownedPath = submission.ownedPath;
+    if (submission.isForHold === true) this.isForHold = true;
     this.settle = submission.settle;
     this.bytes = requestBytes(submission.request);
   }

@@ -3,6 +3,7 @@ import { Consistency, type IResponse, isBarring, MeridianError } from "@meridian
 import { globalCluster } from "@meridian/zones";
 import type { Position, PositionMap } from "../causality/position.ts";
 import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
+import type { Holds } from "../sessions/holds.ts";
 import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
@@ -68,6 +69,8 @@ export class ClientPipeline {
   readonly #throttle: Throttle;
   #isClosed = false;
   #isExpiring = false;
+  /** What the application held in sessions that have ended, and may not have released. */
+  #lost: readonly Holds[] = [];
   #wantedUntilMs = -Infinity;
   /** A running score that is positive while more than a tenth of recent requests are writes. */
   #writeLead = 0;
@@ -305,8 +308,9 @@ export class ClientPipeline {
     this.#subscriptions.remove(subscription);
   }
 
-  /** Starts a new session after the previous one has expired. */
+  /** Releases all that was lost, and starts a new session if the previous one has expired. */
   renew(): void {
+    this.#lost = [];
     if (!this.#isClosed) this.#session?.renew();
   }
 
@@ -339,7 +343,8 @@ export class ClientPipeline {
 
   #admit(pending: PendingRequest, nowMs: number): MeridianError | undefined {
     if (this.#isClosed) return closed();
-    if (this.#session?.isExpired === true) return sessionExpired(this.name, "earlier");
+    if (this.#lost.length > 0 && !this.#passesLoss(pending))
+      return sessionExpired(this.name, "earlier");
     if (pending.bytes > requestBytesMax) {
       return new MeridianError("TOO_LARGE", `a request of about ${pending.bytes} bytes`);
     }
@@ -364,6 +369,16 @@ export class ClientPipeline {
       return this.#unavailable("no node is responding");
     }
     return undefined;
+  }
+
+  /** Whether a request may be sent after an expiry. The first write that may begins a session. */
+  #passesLoss({ isWrite, isForHold }: PendingRequest): boolean {
+    if (!isWrite) return this.isUsable;
+    const lost = this.#lost.filter(({ isEmpty }) => !isEmpty);
+    if (this.#isExpiring || (lost.length > 0 && isForHold !== true)) return false;
+    this.#lost = lost;
+    this.#session?.renew();
+    return true;
   }
 
   /** Whether the pipeline has a stream, or tries to open one. */
@@ -494,6 +509,7 @@ export class ClientPipeline {
     if (session === undefined || !makesEphemeral(request)) return;
     if (isSettled && !error && !hasCreated(response)) return;
     session.owned.add(request, response, error);
+    if (pending.isForHold !== true) session.holds.created.add(request, response, error);
     const made = error ? undefined : session.done(pending);
     if (made !== undefined) this.#options.onEphemerals?.(made);
   }
@@ -585,7 +601,13 @@ export class ClientPipeline {
     // A moved session takes no writes, and so needs no successor.
     if (isVacated ? this.#options.moved !== undefined : !session.isReplaceable) {
       // Expire the session first, so that a caller that reacts immediately cannot reuse it.
-      session.expire(!isVacated);
+      this.#lost = [...this.#lost, session.current.holds];
+      this.#isExpiring = true;
+      try {
+        session.expire(!isVacated);
+      } finally {
+        this.#isExpiring = false;
+      }
       this.#connector.detach();
       this.#endAll(reason);
       return;

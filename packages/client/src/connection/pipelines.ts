@@ -77,7 +77,7 @@ export class Pipelines {
   /** Records that no session has a node at a path, or a sequential one that begins so. */
   noteAbsent(path: string): void {
     for (const { openSession } of [...this.sessions(), ...this.#moved.all()])
-      openSession?.owned.delete(path);
+      openSession?.noteAbsent(path);
   }
 
   /**

@@ -48,6 +48,12 @@ export function dataBytes(data: string | Uint8Array): Uint8Array {
   throw invalidArgument("data must be a string or a Uint8Array", data);
 }
 
+/** Like `dataBytes`, but a copy, for data that is written after the call has returned or waited. */
+export function keptBytes(data: string | Uint8Array): Uint8Array {
+  const bytes = dataBytes(data);
+  return bytes === data && bytes.byteLength > 0 ? Buffer.from(bytes) : bytes;
+}
+
 /**
  * Encodes a create for the wire.
  * @throws {MeridianError} BAD_ARGUMENTS for mutually exclusive options.

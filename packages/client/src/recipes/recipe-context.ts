@@ -22,6 +22,7 @@ import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Scope } from "../scope.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
+import type { PathTurns } from "./membership/path-turns.ts";
 
 /** The operations of a client that recipes are built from. `Meridian` implements this interface. */
 export interface RecipeClient {
@@ -90,6 +91,8 @@ export interface RenewingSessions {
    * @throws {MeridianError} SESSION_EXPIRED when the first client has been closed.
    */
   readonly context: RecipeContext;
+  /** The paths of the ephemeral znodes that its recipes maintain. */
+  readonly turns: PathTurns;
   /** Whether a retry of the step may succeed, possibly in the next session. */
   isPassing(error: unknown): boolean;
   /** A client like this one, whose sessions time out after at most about `timeoutMs`. */

@@ -1,6 +1,7 @@
 import { hasCode } from "@meridian/wire";
 import { closed } from "../connection/request-error.ts";
 import type { UnreleasedSession } from "../sessions/session.ts";
+import { PathTurns } from "./membership/path-turns.ts";
 import type { RecipeContext, RenewingSessions } from "./recipe-context.ts";
 import { mayPass } from "./waiting/retry.ts";
 
@@ -19,6 +20,7 @@ export interface OwnClient {
  * caller's sessions, which hold its locks, are never replaced silently.
  */
 export class RenewingClient implements RenewingSessions {
+  readonly turns: PathTurns = new PathTurns();
   readonly #timeoutMs: number;
   readonly #make: (timeoutMs: number) => OwnClient;
   /** The clients with shorter sessions, by timeout. */

@@ -23,6 +23,8 @@ export interface Pinned {
   readonly origins?: readonly string[] | undefined;
   /** Whether a write must not be provisional; see `writingAtHome`. */
   readonly atHomeOnly?: boolean | undefined;
+  /** Whether a write acquires or releases something. A lost hold does not stop it; see `Holds`. */
+  readonly isForHold?: boolean | undefined;
   /** For a write to a counter, a set or a map: it fails with STALE in a zone of another layout. */
   readonly layout?: Layout | undefined;
 }

@@ -216,6 +216,7 @@ export class WriteRouter {
       isFinal: true,
       origins: [],
       ownedPath: path,
+      isForHold: options.isForHold,
       settle,
     });
   }

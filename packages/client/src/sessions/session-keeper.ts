@@ -82,9 +82,10 @@ export class SessionKeeper {
     return this.#incarnation === 0 && this.#context.runtime.nowMs() < this.leaseEndsAtMs;
   }
 
-  /** Whether a new session may replace this one silently, because it never had ephemeral nodes. */
+  /** Whether a new session may replace this one silently, because it has no ephemeral nodes. */
   get isReplaceable(): boolean {
-    return !this.#current.ownsEphemerals;
+    const { ownsEphemerals, owned, holds, isCreating } = this.#current;
+    return !ownsEphemerals || (owned.paths?.size === 0 && holds.isEmpty && !isCreating);
   }
 
   /**
@@ -260,7 +261,7 @@ export function sessionExpired(cluster: string, why: string): MeridianError {
   return new MeridianError(
     "SESSION_EXPIRED",
     `the session with ${cluster} has expired (${why}); ` +
-      "its ephemeral znodes and locks are gone; call renew() to start a new one",
+      "its ephemeral znodes and locks are gone; release them, or call renew()",
   );
 }
 

@@ -2,6 +2,7 @@ import type { IHello, IWelcome } from "@meridian/wire";
 import type { PendingRequest } from "../connection/pending-request.ts";
 import { isEphemeral, makesEphemeral, parentsOfEphemerals } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
+import { Holds } from "./holds.ts";
 import { OwnedNodes } from "./owned-nodes.ts";
 
 const secretBytes = 16;
@@ -33,9 +34,7 @@ export interface UnreleasedSession {
  */
 export class ClusterSession {
   readonly id: number;
-  /**
-   * Whether the session may own ephemeral nodes, so that the caller must be notified when it ends.
-   */
+  /** Whether the session may have owned an ephemeral node at some time. */
   ownsEphemerals = false;
   /**
    * Directories in which the session has created ephemeral nodes. When the zone of a directory
@@ -44,6 +43,7 @@ export class ClusterSession {
   readonly directories: Set<string>;
   /** The session's ephemeral nodes in all clusters. */
   readonly owned: OwnedNodes;
+  readonly holds: Holds;
   readonly #secret: Uint8Array;
   readonly #region: string;
   #timeoutMs: number;
@@ -68,6 +68,7 @@ export class ClusterSession {
     this.#timeoutMs = moved?.timeoutMs ?? timeoutMs;
     this.directories = moved?.directories ?? new Set();
     this.owned = moved?.owned ?? new OwnedNodes();
+    this.holds = moved?.holds ?? new Holds();
     this.#attachments = moved === undefined ? { count: 0 } : moved.#attachments;
     if (moved === undefined) return;
     this.ownsEphemerals = true;
@@ -173,6 +174,12 @@ export class ClusterSession {
     if (this.#firstOpen < 1_024 || this.#firstOpen * 2 < this.#numbered.length) return;
     this.#numbered = this.#numbered.slice(this.#firstOpen);
     this.#firstOpen = 0;
+  }
+
+  /** Records that the session has no node at a path. */
+  noteAbsent(path: string): void {
+    this.owned.delete(path);
+    this.holds.created.delete(path);
   }
 
   /** Whether an unanswered write may have created an ephemeral node. */

@@ -3,10 +3,13 @@ import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { ensureAbsent, ensurePresent } from "../waiting/acknowledged.ts";
+import { ensureAbsent, ensurePresent, isAbsent, isPresent } from "../waiting/acknowledged.ts";
 import { untilChanged } from "../waiting/node-change.ts";
 import { untilDone, untilWritten } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+
+/** Until its deadline, the session sends a write again without the risk of a second effect. */
+const writeMs = 120_000;
 
 /**
  * A barrier that blocks clients while its znode exists. Waiting requires no session, and survives
@@ -28,25 +31,33 @@ export class Barrier extends Recipe {
    * @throws {MeridianError} UNKNOWN if it may have been raised; UNSUPPORTED in an eventual zone;
    * DEADLINE after `deadlineMs`; the signal's abort reason.
    */
-  async raise(options: WaitOptions = {}): Promise<void> {
-    checkOptions(options, optionNames.operation);
-    this.require("barrier");
-    using limit = new WaitLimit(this.context.runtime, this.path, options);
-    const { signal } = limit;
-    await untilWritten(this.context, signal, () => ensurePresent(this.context, this.path, signal));
+  raise(options: WaitOptions = {}): Promise<void> {
+    return this.#change(options, ensurePresent, isPresent);
   }
 
   /**
    * Lifts the barrier, so that all waiting clients continue.
    * @throws {MeridianError} the same errors as `raise`.
    */
-  async lift(options: WaitOptions = {}): Promise<void> {
+  lift(options: WaitOptions = {}): Promise<void> {
+    return this.#change(options, ensureAbsent, isAbsent);
+  }
+
+  async #change(
+    options: WaitOptions,
+    write: typeof ensurePresent | typeof ensureAbsent,
+    isStored: typeof isPresent,
+  ): Promise<void> {
     checkOptions(options, optionNames.operation);
     this.require("barrier");
-    using limit = new WaitLimit(this.context.runtime, this.path, options);
+    const { context, path } = this;
+    using limit = new WaitLimit(context.runtime, path, options);
     const { signal } = limit;
-    await untilWritten(this.context, signal, () =>
-      ensureAbsent(this.context, this.path, { signal }),
+    await untilWritten(
+      context,
+      signal,
+      () => write(context, path, { signal, deadlineMs: writeMs }),
+      () => isStored(context, path, { signal }),
     );
   }
 

@@ -1,6 +1,7 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
 import { closed } from "../../connection/request-error.ts";
+import { keptBytes } from "../../operations/draft.ts";
 import type { Child } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -63,7 +64,7 @@ export class DoubleBarrier extends Recipe {
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     const comer = new Contender(this.context, "double-barrier", this.path);
-    const own = await comer.enter(options.data ?? "", signal);
+    const own = await comer.enter(keptBytes(options.data ?? ""), signal);
     const stop = AbortSignal.any([signal, own.lost]);
     try {
       const upTo = await untilDone(this.context, stop, () => this.#untilOpen(own, stop));

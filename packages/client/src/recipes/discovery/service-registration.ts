@@ -22,6 +22,9 @@ export class ServiceRegistration implements AsyncDisposable {
   readonly #healthTtlMs: number | undefined;
   #instance: ServiceInstance;
   #isOverdue = false;
+  /** The number of the latest write, and that of the latest one that is known to be stored. */
+  #written = 0;
+  #stored = 0;
   #isDeregistered = false;
   /** Aborted when the health TTL no longer counts from the last report. */
   #reported = new AbortController();
@@ -88,7 +91,8 @@ export class ServiceRegistration implements AsyncDisposable {
     const wasOverdue = this.#isOverdue;
     this.#instance = { ...this.#instance, health, metadata };
     if (update.health !== undefined) this.#watchHealth();
-    if (isSame && !wasOverdue) return;
+    const isStored = this.#stored === this.#written && this.#node.isPresent;
+    if (isSame && !wasOverdue && isStored) return;
     await this.#store(options);
   }
 
@@ -128,8 +132,10 @@ export class ServiceRegistration implements AsyncDisposable {
     await this.#store({});
   }
 
-  #store(options: WaitOptions): Promise<void> {
+  async #store(options: WaitOptions): Promise<void> {
     const health = this.#isOverdue ? "down" : this.#instance.health;
-    return this.#node.setData(encodeInstance({ ...this.#instance, health }), options);
+    const number = (this.#written += 1);
+    await this.#node.setData(encodeInstance({ ...this.#instance, health }), options);
+    this.#stored = Math.max(this.#stored, number);
   }
 }

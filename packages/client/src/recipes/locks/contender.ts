@@ -1,4 +1,4 @@
-import { hasCode } from "@meridian/wire";
+import { hasCode, unlessMissing } from "@meridian/wire";
 import {
   behaviourOf,
   contenderPrefixes,
@@ -7,13 +7,14 @@ import {
   nameOf,
   type Use,
 } from "@meridian/zones";
+import { keptBytes } from "../../operations/draft.ts";
 import type { Child, ChildList } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { mayPass } from "../waiting/retry.ts";
+import { mayPass, throughLosses } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readQueue } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
@@ -64,16 +65,21 @@ export class Contender {
   }
 
   /**
-   * Joins the queue and waits for this contender's turn. On error, the contender leaves the queue.
-   * @throws {MeridianError} SESSION_EXPIRED when the session ended during the wait; DEADLINE after
-   * `deadlineMs`; the signal's abort reason.
+   * Joins the queue and waits for this contender's turn. It joins again if its place is lost. On
+   * error, the contender leaves the queue.
+   * @throws {MeridianError} DEADLINE after `deadlineMs`; the signal's abort reason.
    */
   async contend(options: ContendOptions): Promise<HeldNode> {
     checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.#context.runtime, this.#queue, options);
     const { signal } = limit;
+    const data = keptBytes(options.data ?? "");
+    return await throughLosses(this.#context, signal, () => this.#contend(data, signal));
+  }
+
+  async #contend(data: string | Uint8Array, signal: AbortSignal): Promise<HeldNode> {
     for (;;) {
-      const own = await this.#enterAndList(options.data ?? "", signal);
+      const own = await this.#enterAndList(data, signal);
       try {
         await this.#waitForTurn(own, signal);
         // After a jump in the client's clock, read again so that the response confirms the session.
@@ -104,8 +110,9 @@ export class Contender {
         throw error;
       }
     }
+    const data = keptBytes(options.data ?? "");
     if (await this.#isTaken(signal)) return undefined;
-    const own = await this.#enterAndList(options.data ?? "", signal);
+    const own = await this.#enterAndList(data, signal);
     try {
       const blocker = await this.#blocker(own, signal);
       if (!own.isAlive) throw own.gone();
@@ -256,7 +263,8 @@ export class Contender {
     // A list that lacks the contender's node was read before the create. A mixed one may have
     // begun before it, and so lack an earlier contender.
     const isCurrent = early !== undefined && !early.isMixed && early.names.includes(name);
-    const queue = new LockQueue((isCurrent ? early : await this.#list(name, signal)).children);
+    const list = isCurrent ? early : await this.#list(name, signal).catch(unlessMissing);
+    const queue = new LockQueue(list?.children ?? []);
     const place = queue.places(name).find((each) => each.name === name);
     if (place === undefined || queue.isMisnamed(place)) {
       this.#ending = place === undefined ? "-" : queue.endingFor(place, this.#isReader);

@@ -46,9 +46,10 @@ export class Election extends Recipe {
   }
 
   /**
-   * Campaigns and waits until this client is elected. On error, the candidacy is withdrawn.
-   * @throws {MeridianError} UNSUPPORTED in an eventual zone; SESSION_EXPIRED; DEADLINE after
-   * `deadlineMs`; the signal's abort reason.
+   * Campaigns and waits until this client is elected, also through an outage. On error, the
+   * candidacy is withdrawn.
+   * @throws {MeridianError} UNSUPPORTED in an eventual zone; DEADLINE after `deadlineMs`; the
+   * signal's abort reason.
    */
   async elect(options: ElectOptions = {}): Promise<Leadership> {
     this.require("election");
@@ -172,7 +173,7 @@ export class Leadership extends Held {
    * leads.
    */
   async announce(data: string | Uint8Array): Promise<void> {
-    await this.#client.set(this.path, data);
+    await this.#client.set(this.path, data, { signal: this.lost });
   }
 
   /** Hands leadership to the next candidate. Same as `release`. */

@@ -6,6 +6,7 @@ import { closed } from "../../connection/request-error.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { SessionEvent } from "../../options.ts";
 import { pause } from "../../runtime.ts";
+import type { Holds } from "../../sessions/holds.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Release, type Removal } from "../release.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
@@ -44,6 +45,8 @@ export class HeldNode {
   readonly #unwatch = new AbortController();
   readonly #unlisten: () => void;
   readonly #release: Release;
+  /** Has this node while the application holds it. */
+  #holds: Holds | undefined;
   #cancelWatch: () => void = () => undefined;
   #isLeft = false;
   #isDeleted = false;
@@ -58,7 +61,7 @@ export class HeldNode {
     this.#czxid = stat.czxid;
     this.#position = receipt.position;
     this.fencingToken = tokenOf(stat, receipt);
-    this.#release = new Release(context, path, () => this.#delete());
+    this.#release = new Release(context, path, () => this.#deleteHold());
     const listeners = [
       context.client.onSession((event) => {
         if (this.#isEndOfOurs(event)) this.#lose(this.gone());
@@ -113,11 +116,13 @@ export class HeldNode {
   }
 
   /**
-   * Starts watching for deletion of the node by another client. The watch is delayed by one second,
-   * because nodes that are held briefly do not need one.
+   * Makes the node a hold of the application, and starts watching for its deletion by another
+   * client. The watch is delayed by one second, because nodes that are held briefly need none.
    */
   watchOver(): void {
     const { runtime } = this.#context;
+    this.#holds = this.#holder?.openSession?.holds;
+    this.#holds?.handles.add(this);
     this.#cancelWatch = runtime.after(watchAfterMs, () => void this.#watch());
   }
 
@@ -149,18 +154,29 @@ export class HeldNode {
     this.#unwatch.abort();
   }
 
+  /** The hold lasts until the deletion, since earlier writes under it may still be unsent. */
+  async #deleteHold(): Promise<Removal> {
+    try {
+      return await this.#delete();
+    } finally {
+      this.#holds?.handles.delete(this);
+    }
+  }
+
   async #delete(): Promise<Removal> {
     // An earlier attempt may have deleted the node, and the path may now belong to another client.
     let isSure = !this.#isLeft;
     this.#letGo();
     while (!this.#isDeleted && this.mayLive) {
       try {
-        if (isSure || (await this.#isThere())) await this.#client.delete(this.path);
+        // In a later session, the delete could hit the next holder's node.
+        const how = { signal: this.lost };
+        if (isSure || (await this.#isThere())) await this.#client.delete(this.path, how);
         this.leave();
       } catch (error) {
         isSure = false;
         if (hasCode(error, "NO_NODE")) this.leave();
-        else if (hasCode(error, "SESSION_EXPIRED")) break;
+        else if (hasCode(error, "SESSION_EXPIRED") || !this.mayLive) break;
         else if (mayPass(error)) await pause(this.#context.runtime, retryMs);
         else throw error;
       }

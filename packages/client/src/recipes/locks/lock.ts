@@ -28,9 +28,10 @@ export class Lock extends Recipe {
   }
 
   /**
-   * Acquires the lock, waiting if necessary. On error, no znode is left in the queue.
-   * @throws {MeridianError} UNSUPPORTED in an eventual zone; SESSION_EXPIRED when the client has
-   * lost its position in the queue; DEADLINE after `deadlineMs`; the signal's abort reason.
+   * Acquires the lock, waiting if necessary. A waiter whose session ends joins the queue again. On
+   * error, no znode is left in the queue.
+   * @throws {MeridianError} UNSUPPORTED in an eventual zone; DEADLINE after `deadlineMs`; the
+   * signal's abort reason.
    */
   async acquire(options: ContendOptions = {}): Promise<HeldLock> {
     return new HeldLock(await this.#contender().contend(options));

@@ -1,5 +1,6 @@
 import { isWriter, type QueueChild } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
+import { keptBytes } from "../../operations/draft.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
@@ -46,14 +47,15 @@ export class ReadWriteLock extends Recipe {
    * @throws {MeridianError} the same errors as `Lock.acquire`.
    */
   async write(options: ContendOptions = {}): Promise<HeldWriteLock> {
-    const own = await this.#contender("write").contend(options);
-    return new HeldWriteLock(own, this.client, options.data);
+    const data = keptBytes(options.data ?? "");
+    return new HeldWriteLock(await this.#contender("write").contend(options), this.client, data);
   }
 
   /** Like `Lock.tryAcquire`, for writing. */
   async tryWrite(options: ContendOptions = {}): Promise<HeldWriteLock | undefined> {
+    const data = keptBytes(options.data ?? "");
     const own = await this.#contender("write").tryContend(options);
-    return own === undefined ? undefined : new HeldWriteLock(own, this.client, options.data);
+    return own === undefined ? undefined : new HeldWriteLock(own, this.client, data);
   }
 
   /** The current holders: one writer, or any number of readers. */

@@ -1,5 +1,6 @@
 import { hasCode, MeridianError, unlessExists } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
+import { keptBytes } from "../../operations/draft.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -9,7 +10,7 @@ import { isUnavailable } from "../../routing/route-errors.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { mayPass, untilDone } from "../waiting/retry.ts";
+import { mayPass, throughLosses, untilDone } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
 import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";
@@ -78,7 +79,11 @@ export class Semaphore extends Recipe {
     checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    const { data = "" } = options;
+    const data = keptBytes(options.data ?? "");
+    return await throughLosses(this.context, signal, () => this.#acquire(data, signal));
+  }
+
+  async #acquire(data: string | Uint8Array, signal: AbortSignal): Promise<Permit> {
     let check = await this.#agree(signal);
     const turn = await this.#contender().contend({ data, signal });
     const stop = AbortSignal.any([signal, turn.lost]);
@@ -108,7 +113,8 @@ export class Semaphore extends Recipe {
    */
   async tryAcquire(options: ContendOptions = {}): Promise<Permit | undefined> {
     checkOptions(options, optionNames.contend);
-    const { deadlineMs = 0, signal, data = "" } = options;
+    const { deadlineMs = 0, signal } = options;
+    const data = keptBytes(options.data ?? "");
     if (deadlineMs > 0) {
       using limit = new WaitLimit(this.context.runtime, this.path, { signal, deadlineMs });
       try {

@@ -1,6 +1,6 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import type { ClientPipeline } from "../../connection/pipeline.ts";
-import { dataBytes } from "../../operations/draft.ts";
+import { keptBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -51,9 +51,9 @@ interface Waiter {
  * another client deletes it. Use a lock if the end of a session matters.
  *
  * The znode belongs to a separate session, which is renewed automatically. If the path is occupied
- * by a znode of another session, this client waits and never deletes it, even if that session was
- * an earlier one of its own. Data written by other clients is kept until the next `setData` or
- * until the znode is recreated.
+ * by a znode of another session or another task, this one waits and never deletes it, even if that
+ * session was an earlier one of its own. Data written by other clients is kept until the next
+ * `setData` or until the znode is recreated.
  */
 export class PersistentNode implements AsyncDisposable {
   /** Resolves when the znode is first created. Rejects if it can never be created. */
@@ -98,7 +98,7 @@ export class PersistentNode implements AsyncDisposable {
     this.#context = own;
     this.#base = path;
     this.#mode = options.mode ?? "ephemeral";
-    this.#data = dataBytes(data);
+    this.#data = keptBytes(data);
     const mark = Buffer.from(context.runtime.randomBytes(16)).toString("hex");
     this.#mark = this.#isSequential ? `${mark}-` : "";
     // Fail early if the caller named an unknown region.
@@ -116,7 +116,7 @@ export class PersistentNode implements AsyncDisposable {
     this.ready = this.#whenStored(1);
     // A caller that does not use `ready` receives the error from other calls.
     this.ready.catch(() => undefined);
-    this.#running = this.#run();
+    this.#running = this.#isEphemeral && !this.#isSequential ? this.#runInTurn() : this.#run();
   }
 
   /** Path of the znode, or its prefix if the znode is sequential and does not currently exist. */
@@ -158,7 +158,7 @@ export class PersistentNode implements AsyncDisposable {
     this.#context.assertOpen();
     if (this.#stop.signal.aborted) throw this.#failure ?? closed(this.#base);
     using limit = new WaitLimit(this.#context.runtime, this.#base, options);
-    this.#data = dataBytes(data);
+    this.#data = keptBytes(data);
     this.#generation += 1;
     const stored = this.#whenStored(this.#generation);
     stored.catch(() => undefined); // The caller may have canceled the wait.
@@ -212,6 +212,21 @@ export class PersistentNode implements AsyncDisposable {
 
   get #isSequential(): boolean {
     return this.#mode.endsWith("sequential");
+  }
+
+  /** Waits for the client's earlier nodes at this path, whose znode it would take for its own. */
+  async #runInTurn(): Promise<void> {
+    const { begun, end } = this.#renewing.turns.take(this.#base);
+    try {
+      const hasBegun = await endingWith(this.#stop.signal, begun).then(
+        () => true,
+        () => false,
+      );
+      if (hasBegun) await this.#run();
+      else this.#giveUp();
+    } finally {
+      end();
+    }
   }
 
   async #run(): Promise<void> {
@@ -348,11 +363,15 @@ export class PersistentNode implements AsyncDisposable {
     this.#rouse.abort();
   }
 
-  async #letGo(): Promise<void> {
+  #giveUp(): void {
     this.#unlisten();
     const error = this.#failure ?? closed(this.#base);
     for (const waiter of this.#waiters) waiter.reject(error);
     this.#waiters = [];
+  }
+
+  async #letGo(): Promise<void> {
+    this.#giveUp();
     if (this.#isEphemeral) await this.#release.run();
     this.#held = undefined;
   }

@@ -74,10 +74,13 @@ export class QueueItem implements AsyncDisposable {
       // After a forward clock jump the lease is uncertain, so let the servers decide.
       if (this.#isOver || !this.#claim.mayLive) throw this.#gone(isTried);
       try {
-        await client.multi([
-          { kind: "delete", path: this.#claim.path },
-          { kind: "delete", path: this.path },
-        ]);
+        await client.multi(
+          [
+            { kind: "delete", path: this.#claim.path },
+            { kind: "delete", path: this.path },
+          ],
+          { signal: this.lost },
+        );
         break;
       } catch (error) {
         // While the session is alive only this client deletes its claim, so an earlier attempt

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { invalidArgument, MeridianError } from "@meridian/wire";
-import { dataBytes } from "../../operations/draft.ts";
+import { keptBytes } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions } from "../../options.ts";
@@ -177,7 +177,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     const { runtime, deadlineMs: usualMs } = this.renewing.context;
     const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, this.path, { signal: given, deadlineMs });
-    const bytes = dataBytes(data);
+    const bytes = keptBytes(data);
     const path = `${this.folder}/${await nameOf(limit.signal)}`;
     const mode = "persistent-sequential";
     const item: MultiOperation = { kind: "create", path, data: bytes, mode, parents: true };

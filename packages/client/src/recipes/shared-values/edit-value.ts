@@ -2,7 +2,7 @@ import { hasCode, MeridianError } from "@meridian/wire";
 import { type Layout, layoutOf, parentOf, type Use } from "@meridian/zones";
 import type { Done, NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { ensureAbsent, needsAcks } from "../waiting/acknowledged.ts";
+import { ensureAbsent, isAbsent, needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { mayPass } from "../waiting/retry.ts";
@@ -38,12 +38,15 @@ interface Attempt {
    * that the client has seen. Another region may have removed the element that seems to be there.
    */
   isConfirming: boolean;
+  /** The error of a write that may have been applied, whatever becomes of later ones. */
+  doubt?: MeridianError;
+  /** The condition of the last write before that: see `checkRepeat`. */
+  condition?: string | undefined;
 }
 
 /**
- * Edits a node, creating it if necessary, and returns the write if one was needed. The edit must be
- * safe to repeat, because it is reapplied to the latest text after a conflicting write, and after a
- * write whose outcome is unknown.
+ * Edits a node, creating it if necessary, and returns the write if one was needed. The edit is
+ * applied to the latest text again after a conflicting write; see `checkRepeat` for one in doubt.
  * @throws {MeridianError} UNKNOWN if the edit may have been applied; STALE if it depends on writes
  * that have not reached the region in time; DEADLINE on another timeout; otherwise the write's
  * error.
@@ -77,7 +80,10 @@ export function removePart(
   const layout = "spread";
   return update(context, { path, use, layout }, options, async (attempt) => {
     const { signal } = attempt;
-    const deletion = await ensureAbsent(context, path, { signal, layout });
+    const { doubt } = attempt;
+    const how = { signal, layout } as const;
+    if (doubt !== undefined && !(await isAbsent(context, path, how))) throw doubt;
+    const deletion = doubt === undefined ? await ensureAbsent(context, path, how) : undefined;
     if (deletion !== undefined) return deletion;
     // The client may have added or seen the part in another region.
     attempt.isConfirming = true;
@@ -99,8 +105,6 @@ async function update(
   const { signal } = limit;
   const conflicts = new Backoff(runtime, conflictMs);
   const failures = new Backoff(runtime);
-  // The last write whose outcome is unknown. It may have been applied even if later ones fail.
-  let doubt: unknown;
   const attempt: Attempt = { signal, isConfirming: false };
   for (let isConflict = false; ;) {
     try {
@@ -108,7 +112,9 @@ async function update(
       checkLayout(context, target);
       return await run(attempt, isConflict);
     } catch (error) {
-      if (hasCode(error, "UNKNOWN")) doubt = error;
+      if (error === attempt.doubt) throw error;
+      if (hasCode(error, "UNKNOWN")) attempt.doubt = error as MeridianError;
+      const { doubt } = attempt;
       if (signal.aborted) throw doubt ?? whyAborted(limit, path, attempt);
       isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
       if (!isConflict && !mayPass(error)) throw doubt ?? error;
@@ -117,6 +123,23 @@ async function update(
       await (isConflict ? conflicts : failures).wait(error, signal).catch(() => undefined);
     }
   }
+}
+
+/**
+ * Call this before an edit is written. One that may have been applied is repeated only under the
+ * same condition, since it could undo another client's later write. An absent node proves nothing.
+ * @throws {MeridianError} the attempt's `doubt`, which ends the update.
+ */
+function checkRepeat(
+  attempt: Attempt,
+  node: NodeValue | undefined,
+  next: string,
+  cluster = "",
+): void {
+  const condition = node && `${cluster} ${node.stat.czxid} ${node.stat.version}`;
+  if (attempt.doubt === undefined) attempt.condition = condition;
+  else if (node === undefined || (next !== node.text && condition !== attempt.condition))
+    throw attempt.doubt;
 }
 
 /** @throws {MeridianError} UNSUPPORTED, after which `underFreshPolicy` begins the update again. */
@@ -152,6 +175,7 @@ async function editOnce(
     if (((await findOwnNode(context, path, { signal }))?.text ?? "") === text) return undefined;
     throw new MeridianError("BAD_VERSION", `${path} has changed`);
   }
+  checkRepeat(attempt, node, next, pinned);
   const how = { signal, pinned, layout };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
@@ -176,7 +200,9 @@ async function editAnywhere(
   attempt.isConfirming = false;
   const text = node?.text ?? "";
   const next = edit(text) ?? text;
-  const how = { signal, atHomeOnly: false, origins: [], layout };
+  checkRepeat(attempt, node, next);
+  // Only the home enforces the condition of a repeat.
+  const how = { signal, atHomeOnly: attempt.doubt !== undefined, origins: [], layout };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
 }

@@ -3,7 +3,7 @@ import type { Runtime } from "../../runtime.ts";
 
 /** Options that limit a wait. */
 export interface WaitOptions {
-  /** Cancels the wait when aborted. By default, the wait lasts as long as the session. */
+  /** Cancels the wait when aborted. By default, the wait has no end. */
   readonly signal?: AbortSignal | undefined;
   /** Time after which the wait fails with DEADLINE. Defaults to no limit. */
   readonly deadlineMs?: number | undefined;

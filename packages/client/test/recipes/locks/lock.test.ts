@@ -76,7 +76,7 @@ test("a waiter whose predecessor gives up waits for the next one", async () => {
   const scene = await recipeScene(3);
   const { fleet, path } = scene;
   const lock = await acquired(scene, 0);
-  const second = codeOf(clientOf(scene, 1).lock(path).acquire());
+  const second = clientOf(scene, 1).lock(path).acquire();
   await fleet.runtime.run(100);
   const third = clientOf(scene, 2).lock(path).acquire();
   await fleet.runtime.run(100);
@@ -86,8 +86,10 @@ test("a waiter whose predecessor gives up waits for the next one", async () => {
   expect(lock.isHeld).toBe(true);
   expect(await fleet.runtime.until(clientOf(scene, 0).lock(path).waiters())).toHaveLength(1);
   await fleet.runtime.until(lock.release());
-  expect((await fleet.runtime.until(third)).isHeld).toBe(true);
-  expect(await fleet.runtime.until(second)).toBe("SESSION_EXPIRED");
+  const next = await fleet.runtime.until(third);
+  expect(next.isHeld).toBe(true);
+  await fleet.runtime.until(next.release());
+  expect((await fleet.runtime.until(second)).fencingToken).toBeGreaterThan(next.fencingToken);
 });
 
 test("a create whose answer was lost is found again and not made twice", async () => {
@@ -304,9 +306,10 @@ test("a release just after a pause frees the lock also if the session lives on",
     // A heartbeat may still be in flight, unconfirmed.
     fleet.runtime.stall(17_000);
     const wasInDoubt = !lock.isHeld;
+    let isAlive = true;
+    clientOf(scene, 0).onSession(({ state }) => (isAlive &&= state !== "expired"));
     await fleet.runtime.until(lock.release());
-    const isAlive =
-      (await fleet.runtime.until(codeOf(clientOf(scene, 0).set("/locks", "")))) === "none";
+    await fleet.runtime.until(clientOf(scene, 0).set("/locks", ""));
     if (wasInDoubt && isAlive) livedOn += 1;
     expect(isAlive ? below(scene, path) : [], `phase ${phase}`).toEqual([]);
   }

@@ -142,11 +142,15 @@ test("a permit is not given to a client that may have lost its session meanwhile
   const { fleet, path } = scene;
   const semaphore = clientOf(scene, 0).semaphore(path, 1);
   await fleet.runtime.until(semaphore.acquire().then((permit) => permit.release()));
-  const acquiring = codeOf(semaphore.acquire());
+  let isGiven = false;
+  const acquiring = semaphore.acquire().finally(() => (isGiven = true));
   for (let step = 0; slots(scene).length === 0 && step < 100; step += 1) await fleet.runtime.run(1);
   expect(slots(scene)).toHaveLength(1);
   fleet.runtime.stall(60_000); // The response waits while the process is paused.
-  expect(await fleet.runtime.until(acquiring)).toBe("SESSION_EXPIRED");
+  await fleet.runtime.run(5_000);
+  expect(isGiven).toBe(false);
+  expireOwner(scene, slots(scene)[0]!);
+  expect((await fleet.runtime.until(acquiring)).isHeld).toBe(true);
 });
 
 test("giving up during the last step leaves neither a slot nor a place", async () => {
