@@ -325,6 +325,10 @@ export class DurableStorage implements Storage {
     return this.amend({ promiseMs });
   }
 
+  recordSmallestMemory(smallestMemory: MemberRecord["smallestMemory"]): Promise<void> {
+    return this.amend({ smallestMemory });
+  }
+
   async acquaint(node: NodeId, birth: string): Promise<Acquaintance> {
     if (this.#births.size >= acquaintancesMax && !this.#births.has(node)) {
       throw new StorageError(

@@ -54,6 +54,8 @@ export interface MemberRecord {
   readonly isDisputed?: boolean | undefined;
   /** The longest promise not to vote that the member may still owe. See `recordPromise`. */
   readonly promiseMs?: number | undefined;
+  /** The finite bounds of the cluster's smallest member, if that is another one. */
+  readonly smallestMemory?: Readonly<Record<string, number>> | undefined;
   /** Set if the cluster had committed entries when it admitted this member. */
   readonly isJoiner?: true | undefined;
 }
@@ -195,6 +197,8 @@ export interface Storage {
   recordFinding(finding: Pick<MemberRecord, "divergedIndex" | "isDisputed">): Promise<void>;
   /** Records for how long the member must not vote after its next start. Works on a full disk. */
   recordPromise(promiseMs: number): Promise<void>;
+  /** Stores `MemberRecord.smallestMemory`. */
+  recordSmallestMemory(bounds: MemberRecord["smallestMemory"]): Promise<void>;
   /**
    * Records another member's birth, unless one is already recorded.
    * @throws {StorageError} FULL if the limit on recorded births is reached.

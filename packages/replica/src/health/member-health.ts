@@ -54,7 +54,7 @@ const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 export interface HealthOptions {
   readonly place: { readonly node: NodeId; readonly cluster: string };
   readonly role: string;
-  readonly storage: Pick<Storage, "space" | "damage">;
+  readonly storage: Pick<Storage, "space" | "damage" | "member" | "recordSmallestMemory">;
   readonly comparison: { readonly alarm: AlarmKind | undefined; readonly isWrong: boolean };
   readonly memoryBudget?: MemoryBudget | undefined;
   readonly clock: Clock;
@@ -92,7 +92,7 @@ export class MemberHealth {
     this.#replica = replica;
     this.#options = options;
     this.#members = new ClusterAlarms(options.place.cluster);
-    const memory = new SmallestMemory(options.place.node);
+    const memory = new SmallestMemory(options.place.node, options.storage.member.smallestMemory);
     this.#memory = memory;
     replica.contact.health = {
       alarms: () => this.#kinds,
@@ -164,11 +164,17 @@ export class MemberHealth {
   }
 
   #fitProposals(): void {
-    const { memoryBudget, role } = this.#options;
+    const { memoryBudget, role, storage, log } = this.#options;
     const { proposals, configuration } = this.#replica;
     // A witness has no tree.
     if (memoryBudget !== undefined && role !== "witness") this.#memory.own = boundsOf(memoryBudget);
-    proposals.fit(this.#memory.among(configuration));
+    const least = this.#memory.among(configuration);
+    proposals.fit(least);
+    const news = role === "witness" ? undefined : this.#memory.toStore(least);
+    if (news === undefined) return;
+    storage.recordSmallestMemory(news.bounds).catch((error: unknown) => {
+      log.warn({ error: String(error) }, "cannot store the memory of the smallest member");
+    });
   }
 
   /** Dropped revisions never return, so the disk must have lacked room for a while. */

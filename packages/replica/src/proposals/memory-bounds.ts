@@ -5,6 +5,9 @@ import type { MemoryBudget } from "../health/capacity.ts";
 /** What a member, or the smallest of several, can hold. Infinity means no bound. */
 export type MemoryBounds = IMemoryBounds;
 
+/** The finite ones of some bounds, since JSON has no Infinity. */
+type StoredBounds = Readonly<Record<string, number>>;
+
 /** The bounds of a witness, and of a member without a budget. */
 export const unbounded: MemoryBounds = {
   heapBytes: Infinity,
@@ -33,18 +36,32 @@ export function isSameBounds(one: MemoryBounds, other: MemoryBounds): boolean {
 /**
  * Tracks the smallest memory in a cluster. A member that is down still counts, since it will apply
  * every entry when it returns. So a leader tells its followers the result, and its successor takes
- * that for each member that it has not heard yet.
+ * that for each member that it has not heard yet. Members store it, in case that all restart.
  */
 export class SmallestMemory {
   /** The bounds of this member. */
   own: MemoryBounds = unbounded;
   /** What the last leader has told this member. */
-  #told = unbounded;
+  #told: MemoryBounds;
+  /** The stored result, or `unbounded` if no other member was smaller. */
+  #stored: MemoryBounds;
   readonly #node: NodeId;
   readonly #reported = new Map<NodeId, MemoryBounds>();
 
-  constructor(node: NodeId) {
+  /** `stored` is what `toStore` has last returned. */
+  constructor(node: NodeId, stored: StoredBounds | undefined) {
     this.#node = node;
+    this.#stored = stored === undefined ? unbounded : { ...unbounded, ...stored };
+    this.#told = this.#stored;
+  }
+
+  /** Returns what to store of a result of `among`, or undefined if that is stored already. */
+  toStore(least: MemoryBounds): { readonly bounds: StoredBounds | undefined } | undefined {
+    const next = isSameBounds(least, this.own) ? unbounded : least;
+    if (isSameBounds(next, this.#stored)) return undefined;
+    this.#stored = next;
+    const finite = Object.entries(next).filter(([, bytes]) => bytes < Infinity);
+    return { bounds: next === unbounded ? undefined : Object.fromEntries(finite) };
   }
 
   /** On the leader: records the bounds in a member's report. Returns whether they are news. */

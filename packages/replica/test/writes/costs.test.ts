@@ -85,6 +85,17 @@ test("a member that is down still bounds the writes, also under the next leader"
   expect(await write(bush("wide", 200))).toEqual(["TOO_LARGE"]);
 });
 
+test("a member that is down still bounds the writes after the others have restarted", async () => {
+  const { scene, group, leader, small, other, client, write } = await started(narrow);
+  const restarted = [leader.place.node, other];
+  for (const node of [small, ...restarted]) group.crash(node);
+  for (const node of restarted) await group.boot(node);
+  await group.led();
+  await client.open(other);
+  await scene.run(1_000);
+  expect(await write(bush("wide", 200))).toEqual(["TOO_LARGE"]);
+});
+
 test("the writes under way count, long before an alarm reaches the leader", async () => {
   const heapBytes = 2 * mebibyte;
   const { write, leader } = await started({ heapBytes });
