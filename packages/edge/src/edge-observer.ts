@@ -56,8 +56,12 @@ export interface EdgeObserverOptions extends NodeFacilities {
    * undefined.
    */
   readonly mirrorBytesMax?: number | undefined;
+  /** The bounds of a tree, as for a member. A mirror that outgrows them is cut down to parts. */
+  readonly memoryBudget?: Readonly<Record<"heapBytes" | "totalBytes", number>> | undefined;
 }
 
+/** A member's mirrors may exceed its bounds by this factor, so an edge of its size holds them too. */
+const slackFactor = 1.25;
 /** The edge fails over to the next region after this long without an upstream connection. */
 const regionSilenceMaxMs = 10_000;
 /**
@@ -370,6 +374,7 @@ export class EdgeObserver implements ServingNode {
     const nodes = seed.nodes.map(decodeChange);
     if (this.#choice.add(nodes)) return this.#copyAnew();
     this.#next.tree.mirrorSeed(nodes);
+    if (this.#shrinks(this.#next.tree)) return;
     this.#follower.credit(costBytes);
     if (!seed.last) return;
     this.#choice.finish();
@@ -388,7 +393,25 @@ export class EdgeObserver implements ServingNode {
     }
     // A zone may have been evicted. Make clients reconnect, so that they find it elsewhere.
     if (target.tree.evictedIndex !== evictedIndex) this.#restart();
-    this.#follower.credit(costBytes);
+    if (!this.#shrinks(target.tree)) this.#follower.credit(costBytes);
+  }
+
+  /** Begins a copy of only the most-read parts if a mirror no longer fits, and returns whether. */
+  #shrinks(tree: Tree): boolean {
+    const { memoryBudget, log } = this.#options;
+    if (memoryBudget === undefined || (this.#choice.isLimited && this.#choice.isBare)) return false;
+    const { heapBytes, dataBytes } = tree.footprint;
+    const fits =
+      heapBytes <= slackFactor * memoryBudget.heapBytes &&
+      2 * heapBytes + dataBytes <= slackFactor * memoryBudget.totalBytes;
+    if (fits) return false;
+    log.warn(
+      { heapBytes, dataBytes },
+      "the mirror exceeds the memory: holding the most-read parts",
+    );
+    this.#choice.shrink(heapBytes + dataBytes);
+    this.#followAnew();
+    return true;
   }
 
   /** Handles a bookmark, sent with every frame of changes and several times a second when idle. */
@@ -462,6 +485,10 @@ export class EdgeObserver implements ServingNode {
     this.#movedAtMs = clock.nowMs();
     this.#upstreamHeardAtMs = this.#movedAtMs;
     log.warn({ from, to: this.#followed }, "following another region");
+    this.#followAnew();
+  }
+
+  #followAnew(): void {
     this.#follower.stop();
     this.#next = undefined;
     this.#seeded = false;

@@ -16,7 +16,7 @@ const nodeBytes = 2_000;
 /**
  * Starts a region with twenty parts of five nodes each, and edges that can hold only some parts.
  */
-async function start(seed: number, mirrorBytesMax: number) {
+async function start(seed: number, mirrorBytesMax: number | undefined, totalBytes = Infinity) {
   const scene = new Scene(seed, [plan]);
   const make = (options: GroupMemberOptions): Part => {
     const region = new RegionalMember({ ...options, follow: scene.follow(options.place.node) });
@@ -32,7 +32,10 @@ async function start(seed: number, mirrorBytesMax: number) {
     await scene.answered(...writes);
   }
   const startEdge = async (node: string): Promise<Reader> => {
-    const edge = joinEdge(scene, node, { mirrorBytesMax });
+    const edge = joinEdge(scene, node, {
+      mirrorBytesMax,
+      memoryBudget: { heapBytes: Infinity, totalBytes },
+    });
     scene.network.serve(node, edge.services());
     await scene.until("the edge serves", () => edge.ready);
     const reader = new SessionClient(scene, `reader at ${node}`, 0);
@@ -132,4 +135,25 @@ test("reads of long ago count less", async () => {
   await clock.run(1_000 * 1_800_000);
   popularity.add("/a/last", 1);
   expect(popularity.top(1)).toEqual([{ path: "/a/last", reads: 1 }]);
+});
+
+test("an edge whose memory cannot hold a whole copy holds what is read", async () => {
+  const { scene, startEdge } = await start(2, undefined, 100_000);
+  const { edge, read } = await startEdge("edge");
+  for (let round = 0; round < 20; round += 1) await read(3);
+  await scene.run(10_000);
+  expect([await read(3), await read(4)]).toEqual(["", "MOVED"]);
+  expect(edge.tree.dataBytes).toBeLessThan(100_000);
+});
+
+test("an edge has a whole copy until that outgrows its memory", async () => {
+  const { scene, startEdge, client } = await start(3, undefined, 400_000);
+  const { edge, read } = await startEdge("edge");
+  expect(await read(4)).toBe("");
+  const data = Buffer.alloc(100_000);
+  for (let at = 0; at < 20; at += 1)
+    await scene.answered(client.write({ create: { path: `${home}/part0/large${at}`, data } }));
+  await scene.run(10_000);
+  expect(edge.tree.dataBytes).toBeLessThan(400_000);
+  expect(await read(5)).toBe("MOVED");
 });

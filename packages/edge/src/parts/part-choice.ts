@@ -36,7 +36,7 @@ export interface ChosenParts {
  */
 export class PartChoice {
   readonly #clock: Clock;
-  readonly #bytesMax: number;
+  #bytesMax: number;
   readonly #popularity: Popularity;
   /** Read counts of individual keys in unselected parts. */
   readonly #keys: Popularity;
@@ -76,6 +76,12 @@ export class PartChoice {
   /** Whether no part has been selected yet. */
   get isBare(): boolean {
     return this.#chosen.parts.size === 0;
+  }
+
+  /** Selects anew, because the mirror has outgrown `bytes`. A second time, it takes half. */
+  shrink(bytes: number): void {
+    this.#bytesMax = Math.min(this.#bytesMax, bytes) / 2;
+    this.#choose(true);
   }
 
   /** Counts a read. */

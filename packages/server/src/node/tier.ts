@@ -107,6 +107,7 @@ export function startEdge(config: NodeConfig, context: TierContext): Tier {
     random: Math.random,
     limits: limitsOf(config),
     mirrorBytesMax: config.limits.mirrorBytes,
+    memoryBudget: memoryBudgetOf(config),
     onCopy: (tree) => context.revoked?.takeFrom(tree),
   });
 }
