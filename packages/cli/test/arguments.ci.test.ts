@@ -128,6 +128,13 @@ test("every list is there as `ls` and as `list`", async () => {
   }
 });
 
+test("a bearer token that no call could carry is refused", async () => {
+  const file = join(folder, "token");
+  writeFileSync(file, "a".repeat(20_000));
+  expect(await run("get", "/", "--token-file", file)).toBe(2);
+  expect(written.err).toContain("exceeds the limit of 15000 characters");
+});
+
 test("an apostrophe in the name of a missing file leaves the reason whole", async () => {
   expect(await run("fleet", "check", "/no/it's.yaml")).toBe(2);
   expect(written.err).toContain("/no/it's.yaml cannot be read: no such file or directory; create");

@@ -60,7 +60,7 @@ export interface EdgeObserverOptions extends NodeFacilities {
   readonly memoryBudget?: Readonly<Record<"heapBytes" | "totalBytes", number>> | undefined;
 }
 
-/** A member's mirrors may exceed its bounds by this factor, so an edge of its size holds them too. */
+/** A member's mirrors may exceed its bounds by this factor, and so may an edge's. */
 const slackFactor = 1.25;
 /** The edge fails over to the next region after this long without an upstream connection. */
 const regionSilenceMaxMs = 10_000;

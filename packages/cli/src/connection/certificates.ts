@@ -58,6 +58,9 @@ function checkPair(files: CallerFiles, tls: ClientTls): void {
     throw usageError(`${key} is not the private key of the certificate in ${certificate}`);
 }
 
+/** The metadata of a call has at most 16 KiB. */
+const tokenLengthMax = 15_000;
+
 /**
  * Sets the token file for this command's connections. The file is reread for each request, because
  * tokens are rotated.
@@ -73,6 +76,10 @@ export function chooseToken(file: string | undefined): void {
     } catch (error) {
       throw usageError(`cannot read ${file}: ${(error as Error).message}`);
     }
+    if (text.length > tokenLengthMax)
+      throw usageError(
+        `${file} exceeds the limit of ${tokenLengthMax} characters for a bearer token`,
+      );
     if (/^[\w.~+/=-]+$/.test(text)) return text;
     throw usageError(`${file} contains no bearer token; create one with \`meridian token create\``);
   };
