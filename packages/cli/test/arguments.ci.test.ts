@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -129,9 +129,10 @@ test("every list is there as `ls` and as `list`", async () => {
 });
 
 test("a bearer token that no call could carry is refused", async () => {
-  const file = join(folder, "token");
-  writeFileSync(file, "a".repeat(20_000));
-  expect(await run("get", "/", "--token-file", file)).toBe(2);
+  using folder = mkdtempDisposableSync(join(tmpdir(), "meridian-token-"));
+  const token = join(folder.path, "token");
+  writeFileSync(token, "a".repeat(20_000));
+  expect(await run("get", "/", "--token-file", token)).toBe(2);
   expect(written.err).toContain("exceeds the limit of 15000 characters");
 });
 

@@ -164,7 +164,7 @@ export class Applier {
       return this.#countMoving(index) || index !== this.#pausedIndex;
     if (index === this.#pausedIndex) return false;
     // Each znode that a command names or implies takes at least two bytes of it.
-    if (data.byteLength > 2 * stepChanges && tree.costs.of(command).znodes > stepChanges)
+    if (data.byteLength > 2 * stepChanges && tree.costs.znodesOf(operation) > stepChanges)
       return true;
     return changes > stepChanges || tree.values.mayDeleteMore(operation, stepChanges, true);
   }

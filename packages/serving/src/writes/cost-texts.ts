@@ -1,8 +1,10 @@
 /** The messages for a write that is too costly to apply in one step. */
 export const costTexts = {
   write: (znodesMax: number, znodes: number): string =>
-    `one write may change ${znodesMax} such znodes here, ancestors included, ` +
-    `not ${znodes}: split it, or use shallower paths and shorter ACLs`,
+    `one write may change ${znodesMax} such znodes here, ancestors included, not ${znodes}: ` +
+    (znodes > 1
+      ? "split it, or use shallower paths and shorter ACLs"
+      : "its ACL, set or map is too large for the memory of the smallest member"),
   range: (keysMax: number): string =>
     `one call may delete ${keysMax} keys here: delete the range in parts`,
   owner: (keysMax: number): string =>

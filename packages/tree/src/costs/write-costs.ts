@@ -67,8 +67,7 @@ export class WriteCosts {
     coming: (key: string) => number = () => 0,
   ): Cost {
     const touches = touchesOf(operation, owner ?? session);
-    const deep = touches.filter((touch) => touch.makesAncestors).map(({ path }) => path);
-    const changes = countAncestors(deep);
+    const changes = ancestorsIn(touches);
     const results = resultBytesOf(operation);
     let growth = { ...noGrowth, heapBytes: heapOfZnodes(changes) + results };
     let otherBytes = results;
@@ -87,6 +86,12 @@ export class WriteCosts {
     changes.znodes += Math.floor(repeatedBytes / changeBytes);
     const commandBytes = heapOfChanges(changes) + otherBytes;
     return { touches, znodes: changes.znodes, weights: given, commandBytes, growth };
+  }
+
+  /** The most znodes that an operation names or implies. This is far cheaper than `of`. */
+  znodesOf(operation: Operation): number {
+    const touches = touchesOf(operation, 0);
+    return touches.length + ancestorsIn(touches).znodes;
   }
 
   /** What an operation would add to the tree as it is now, less what it frees. */
@@ -157,6 +162,10 @@ export class WriteCosts {
     const heapBytes = (nodes.length + leases.length) * heapBytesPerIncoming;
     return { ...growth, heapBytes: Math.max(heapBytes, growth.heapBytes) };
   }
+}
+
+function ancestorsIn(touches: readonly Touch[]): ZnodeCount {
+  return countAncestors(touches.filter((touch) => touch.makesAncestors).map(({ path }) => path));
 }
 
 function resultBytesOf(operation: Operation): number {

@@ -174,7 +174,7 @@ test.each(kinds)("an ended stream that stays open holds no watch, at %s door", a
 });
 
 test("a range or a lease with more keys than the heap can delete is refused", async () => {
-  const budget = { heapBytes: Infinity, totalBytes: Infinity, commandBytes: 600 * 1024 };
+  const budget = { heapBytes: Infinity, totalBytes: Infinity, commandBytes: 500 * 1024 };
   const live = await openDoors(1, root, undefined, {}, budget);
   const client = new RawClient(live.doors[0]!.address);
   onTestFinished(() => (client.close(), live.close()));
