@@ -14,8 +14,8 @@ const bugs: readonly Omit<Plant, "scenario" | "seedsMax">[] = [
     name: "recipes-write-provisionally",
     what: "a recipe reports a write as final that a cut-off region has only stored",
     file: `${recipes}/home-writes.ts`,
-    find: "const atHomeOnly = true;",
-    replace: "const atHomeOnly = false;",
+    find: "{ atHomeOnly: true, ...traits }",
+    replace: "{ atHomeOnly: false, ...traits }",
   },
   {
     name: "alarm-after-close",
