@@ -258,3 +258,20 @@ test("a page tells its archive where it has copies of stored values", () => {
   for (let round = 0; round < 20; round += 1) tree.set("/global/b", "");
   expect([copiedBytes, values.putBytes > 0]).toEqual([values.putBytes, true]);
 });
+
+test("a transaction too large for the archive is applied, and ends the history before it", () => {
+  const eu = new Cluster("eu", {
+    limits: { historyTransactionsMax: 8 },
+    archive: new MemoryArchive(),
+  });
+  const path = "/regions/eu/a";
+  const acl = [{ permissions: 31, scheme: "world", id: "a".repeat(1_000_000) }];
+  eu.create(path);
+  eu.apply({ kind: "set-acl", path, acl, version: -1 });
+  const { index, result } = eu.multi(Array.from({ length: 600 }, () => set(path, "")));
+  expect(result.kind).toBe("multi");
+  for (let round = 0; round < 20; round += 1) eu.create(`${path}${round}`);
+  const since = (from: number) => readSince((after) => eu.tree.changesSince(after), from);
+  expect([since(1), since(index - 1)]).toEqual(["compacted", "compacted"]);
+  expect(since(index)).toHaveLength(20);
+});

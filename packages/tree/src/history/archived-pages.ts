@@ -4,6 +4,11 @@ import type { PageCache } from "./page-cache.ts";
 import { OpenedPage } from "./opened-page.ts";
 import { type HistoryEntry, type PageSummary, TransactionPage } from "./transaction-page.ts";
 
+/** A string has at most 512 MiB. No leader admits such a write, but a log may already have one. */
+const textBytesMax = 256 * 1024 * 1024;
+/** The number of a page that no archive has. */
+const lost = -1;
+
 /** A page in the archive. */
 interface Archived {
   readonly summary: PageSummary;
@@ -37,11 +42,13 @@ export class ArchivedPages {
 
   /**
    * Archives a page whose first transaction has sequence number `first`. The caller may reuse the
-   * page.
+   * page. One whose text is too long counts as lost.
    */
   add(page: TransactionPage, first: number): PageSummary {
     const summary = page.summary();
-    const number = this.#archive.add(...page.archived(), page.copies());
+    const fits = page.textBytes <= textBytesMax;
+    if (!fits) this.#pages = this.#pages.map((earlier) => ({ ...earlier, number: lost }));
+    const number = fits ? this.#archive.add(...page.archived(), page.copies()) : lost;
     this.#pages.push({ summary, number, first, end: first + page.count });
     return summary;
   }

@@ -217,7 +217,12 @@ export class TransactionPage {
 
   /** Whether the page takes more of the heap than a usual one, once it is decoded. */
   get isHeavy(): boolean {
-    return this.#accountedBytes - (this.#bytes.byteLength - this.#bytesStart) > heapBytesMax;
+    return this.textBytes > heapBytesMax;
+  }
+
+  /** Estimates the size of all but the data, which `archived` returns as text. */
+  get textBytes(): number {
+    return this.#accountedBytes - (this.#bytes.byteLength - this.#bytesStart);
   }
 
   /** Size of the buffer, including the part that is still free. */
