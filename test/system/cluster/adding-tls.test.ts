@@ -115,7 +115,7 @@ function commands(folder: string): string {
   const meridian = `exec ${process.execPath} ${program} "$@"`;
   const restart = `
 cd "${folder}"
-name=\${5#meridian@}
+for unit; do name=\${unit#meridian@}; done
 if [ -f "$name.pid" ]; then
   old=$(cat "$name.pid")
   kill "$old"
