@@ -6,8 +6,12 @@ import { patienceMs, settlesWithin, until } from "../support/condition.ts";
 /** A message as plain values. Bytes are text, and revisions have the form `#12`. */
 export type Message = Record<string, unknown>;
 
-/** Every method in the door's proto files, by its name without the service. */
-export const methods = new Map([...loadMethods()].map(([path, it]) => [path.split("/")[2], it]));
+/** The methods in the door's proto files, by name. Of the health service, it has only `Check`. */
+export const methods = new Map(
+  [...loadMethods()]
+    .filter(([path]) => !/Health\/(Watch|List)$/.test(path))
+    .map(([path, it]) => [path.split("/")[2], it]),
+);
 
 /** Opens a gRPC call. A refusal is a message with an `error`. */
 export function openCall(session: ClientHttp2Session, name: string, token = "") {
