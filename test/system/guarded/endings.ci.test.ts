@@ -39,6 +39,15 @@ test.each(["lock", "elect"])("%s ends every child when its session ends", async 
   expect([grouped.isAlive, daemon.isAlive, bare.isAlive]).toEqual([false, false, false]);
 });
 
+test("a script that has lost its lock does not go on to its next step", async () => {
+  const job = scene.job();
+  const script = `for _ in $(seq 300); do sleep 300 & done; ${job.command}; echo next`;
+  const holder = guard(job, script);
+  await job.started();
+  await job.endSession();
+  expect([await holder.ended, holder.stdout]).toEqual([143, ""]);
+});
+
 test("what a command leaves behind ends before the lock is released", async () => {
   const job = scene.job("TERM");
   const holder = guard(job, `setsid ${job.command} &`);

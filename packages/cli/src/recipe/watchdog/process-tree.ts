@@ -22,7 +22,10 @@ export function machineMs(): number {
 export class ProcessTree {
   readonly #root: number | undefined;
   readonly #mark: string;
-  /** The members at the last look. They stay members when their parents exit. */
+  /**
+   * The members at the last look. They stay members when their parents exit. A parent comes before
+   * its children, since a script whose child ends first goes on to its next step.
+   */
   #members: ReadonlySet<number>;
 
   constructor(root: number | undefined, mark: string) {
@@ -63,7 +66,9 @@ export class ProcessTree {
   #look(): number {
     const all = liveProcesses();
     const children = Map.groupBy(all, ({ parent }) => parent);
-    const found = new Set(all.filter((it) => this.#isMember(it)).map(({ pid }) => pid));
+    const members = new Map(all.filter((it) => this.#isMember(it)).map((it) => [it.pid, it]));
+    const tops = members.values().filter(({ parent }) => !members.has(parent));
+    const found = new Set(tops.map(({ pid }) => pid));
     // The set grows during the iteration, which so reaches every descendant.
     for (const pid of found) children.get(pid)?.forEach((child) => found.add(child.pid));
     this.#members = found;
