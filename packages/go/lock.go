@@ -44,8 +44,12 @@ func (c *Client) Campaign(ctx context.Context, path string, data []byte) (*Held,
 }
 
 func (c *Client) acquire(ctx context.Context, how policy, request *pb.LockRequest) (*Held, error) {
-	for {
+	for hasWaited := false; ; hasWaited = how == waiting {
 		s, err := c.NewSession(ctx, request.Path)
+		// The outage that has cost a waiter its session may outlast the timeout of one call.
+		if hasWaited && errors.Is(err, ErrUnavailable) && ctx.Err() == nil {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

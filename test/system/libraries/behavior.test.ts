@@ -173,6 +173,31 @@ test.concurrent.for(languages)("%s: a wait that ends leaves nothing", async (lan
   await queued(0);
 });
 
+test.concurrent.for(languages)("%s: a waiter waits through an outage", async (language) => {
+  await using scene = await setUp(language, { ms: 1_000, sessionMs: 2_000 });
+  const { app, line, path, queued } = scene;
+  const held = await sdk.lock(path).acquire();
+  const locking = app.code("lock", { path });
+  await queued(2);
+  line.dark = true;
+  await queued(1);
+  await held.release();
+  await sleep(4_000);
+  line.dark = false;
+  expect(await locking).toBe("");
+});
+
+test.concurrent.for(languages)("%s: a waiter outlasts its lock's deletion", async (language) => {
+  await using scene = await setUp(language);
+  const { app, path, queued } = scene;
+  const held = await sdk.lock(path).acquire();
+  const locking = app.code("lock", { path });
+  await queued(2);
+  await sdk.delete(path, { recursive: true });
+  expect(await locking).toBe("");
+  await held.release();
+});
+
 test.concurrent.for(languages)("%s: expiry counts from the request", async (language) => {
   await using scene = await setUp(language, { sessionMs: 3_000 });
   const { app, line, path, deafFrom } = scene;

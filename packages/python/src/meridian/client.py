@@ -9,7 +9,13 @@ from dataclasses import dataclass
 
 from .causality import Seen
 from .connection import FOREVER, TICK, Connection, Tls, stopwatch
-from .errors import BadArgumentsError, ClosedError, LockedError, SessionExpiredError
+from .errors import (
+    BadArgumentsError,
+    ClosedError,
+    LockedError,
+    SessionExpiredError,
+    UnavailableError,
+)
 from .nodes import Level, Nodes
 from .session import Held, Session
 from .v1 import coordination_pb2 as pb
@@ -125,9 +131,17 @@ class Client(Nodes):
             if elapsed() >= limit:
                 raise LockedError(f"{path} was not granted within {limit:g} s")
 
+        has_waited = False
         while True:
             check()
-            held = self._open(Held, path, limit - elapsed(), check_cancel)
+            try:
+                held = self._open(Held, path, limit - elapsed(), check_cancel)
+            except UnavailableError:
+                # The outage that has cost a waiter its session may outlast the timeout of one call.
+                if has_waited:
+                    continue
+                raise
+            has_waited = not request.try_only
             try:
                 held._take(request, check)
                 return held
