@@ -1,10 +1,11 @@
 import { isIP } from "node:net";
-import grpc, { type experimental } from "@grpc/grpc-js";
+import grpc, { type ChannelOptions, type experimental } from "@grpc/grpc-js";
 import { addressIn, bareHost } from "../address.ts";
 import { machineNames } from "./machine-names.ts";
 import type { Resolution } from "./name-book.ts";
 
-const scheme = "meridian";
+/** A program may also load the SDK of 0.6.0, whose resolver for "meridian" takes only names. */
+const scheme = "meridian-node";
 /** Bounds of the pause after which the name of a connection is resolved again. */
 const checkMs = { min: 2_000, max: 60_000 };
 /**
@@ -13,9 +14,15 @@ const checkMs = { min: 2_000, max: 60_000 };
  */
 const requestGapMs = 500;
 
+/**
+ * The channel option with a signal that destroys the channel's sockets. grpc-js cannot end one that
+ * is still connecting, but passes each resolved address to `net.connect` as its options.
+ */
+export const socketsEndOption = "meridian.sockets_end";
+
 /** The grpc-js target for host:port. Host names are resolved through the process's name book. */
 export function targetOf(address: string): string {
-  return nameIn(address) === undefined ? address : `${scheme}:${address}`;
+  return addressIn(address) === undefined ? address : `${scheme}:${address}`;
 }
 
 /** Why the host of an address is unknown or not confirmed, or "". */
@@ -36,6 +43,12 @@ function nameIn(address: string): string | undefined {
   return at === undefined || isIP(bareHost(at)) !== 0 ? undefined : at.host;
 }
 
+/** The answer for an IP address. grpc-js takes none within its request. */
+function literal(address: string): Promise<Resolution> {
+  const at = addressIn(address);
+  return Promise.resolve({ addresses: at === undefined ? [] : [bareHost(at)], trouble: "" });
+}
+
 /**
  * Gives a grpc-js channel the addresses of its name, and goes on checking them. A connection that
  * was made on a stale answer may have reached another node, which took the address over. When the
@@ -44,6 +57,7 @@ function nameIn(address: string): string | undefined {
 class NameResolver implements experimental.Resolver {
   readonly #address: string;
   readonly #listener: experimental.ResolverListener;
+  readonly #signal: AbortSignal | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** Counts the requests of grpc-js. The answer to an earlier one is dropped. */
   #round = 0;
@@ -53,7 +67,12 @@ class NameResolver implements experimental.Resolver {
     return path;
   }
 
-  constructor({ path }: experimental.GrpcUri, listener: experimental.ResolverListener) {
+  constructor(
+    { path }: experimental.GrpcUri,
+    listener: experimental.ResolverListener,
+    options: ChannelOptions,
+  ) {
+    this.#signal = options[socketsEndOption] as AbortSignal | undefined;
     this.#address = path;
     this.#listener = listener;
   }
@@ -76,8 +95,12 @@ class NameResolver implements experimental.Resolver {
 
   /** Stale answers are likeliest soon after a connection broke, so the checks become rarer. */
   async #check(round: number, sinceMs: number, told: string | undefined): Promise<void> {
-    const resolution = await machineNames.resolve(nameIn(this.#address) ?? "");
+    const name = nameIn(this.#address);
+    const resolution = await (name === undefined
+      ? literal(this.#address)
+      : machineNames.resolve(name));
     if (round !== this.#round) return;
+    if (name === undefined) return this.#tell(resolution);
     const found = resolution.addresses.toSorted().join();
     const pauseMs = Math.min(checkMs.max, Math.max(checkMs.min, (performance.now() - sinceMs) / 4));
     this.#timer = setTimeout(() => void this.#check(round, sinceMs, found), pauseMs).unref();
@@ -87,7 +110,8 @@ class NameResolver implements experimental.Resolver {
   #tell({ addresses, trouble }: Resolution): void {
     const { statusOrFromError, statusOrFromValue } = grpc.experimental;
     const port = Number(this.#address.split(":").at(-1));
-    const endpoints = addresses.map((host) => ({ addresses: [{ host, port }] }));
+    const signal = this.#signal;
+    const endpoints = addresses.map((host) => ({ addresses: [{ host, port, signal }] }));
     const details = `Name resolution failed for target ${this.#address} (${trouble})`;
     const result =
       addresses.length > 0

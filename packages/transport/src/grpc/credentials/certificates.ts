@@ -4,7 +4,7 @@ import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
 import { keepAlive } from "../../ports/tcp-keepalive.ts";
 import { connectWithLatest, wrapConnect } from "../internals.ts";
-import { targetOf } from "../../names/name-resolver.ts";
+import { socketsEndOption, targetOf } from "../../names/name-resolver.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
 import { secureContextOf } from "./secure-context.ts";
@@ -77,15 +77,21 @@ export function newClient(
 }
 
 /**
- * Creates a client whose connections have TCP keepalive, and whose handshakes end with it. grpc-js
- * would complete each attempt that was abandoned during a cut, just when the network returns.
+ * Creates a client whose connections have TCP keepalive, and whose sockets end with it. grpc-js
+ * would complete each attempt that was abandoned during a cut, just when the network returns. Until
+ * then, the attempt would keep the process alive.
  */
 function probingClient(
   address: string,
   credentials: grpc.ChannelCredentials,
   options: ChannelOptions,
 ): grpc.Client {
+  const socketsEnd = new AbortController();
+  let connectedCount = 0;
   wrapConnect(credentials, (secure, abandoned) => async (socket) => {
+    connectedCount += 1;
+    // The abort is an error of the socket. The layers above it have listeners of their own.
+    socket.on("error", () => {}).once("close", () => (connectedCount -= 1));
     abandoned.throwIfAborted();
     let timer: NodeJS.Timeout | undefined;
     const end = (): void => {
@@ -99,7 +105,15 @@ function probingClient(
       abandoned.removeEventListener("abort", end);
     }
   });
-  return new grpc.Client(targetOf(address), credentials, options);
+  const ending = { ...options, [socketsEndOption]: socketsEnd.signal };
+  const client = new grpc.Client(targetOf(address), credentials, ending);
+  const close = client.close.bind(client);
+  client.close = () => {
+    close();
+    if (connectedCount === 0) socketsEnd.abort();
+    else setTimeout(() => socketsEnd.abort(), handshakeGraceMs).unref();
+  };
+  return client;
 }
 
 /**
