@@ -210,6 +210,7 @@ test("what a bundled package needs and its bundler does not declare or bundle is
     sisters: { wire: packageJson({ long: "1", pino: "1", "@meridian/merge": "1" }) },
   });
   expect(found).toEqual([
+    "package.json:3: @meridian/wire is bundled, and long, which it needs, is not",
     "package.json:3: @meridian/wire needs pino",
     "package.json:3: @meridian/wire is bundled, and @meridian/merge, which it needs, is not",
   ]);

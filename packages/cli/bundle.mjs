@@ -36,12 +36,11 @@ const common = {
   logLevel: "warning",
 };
 
-/** Defines `require` in an ES module, because CommonJS libraries load Node's modules with it. */
-const requireBanner = {
-  js:
-    'import { createRequire as requireFrom } from "node:module";\n' +
-    "const require = requireFrom(import.meta.url);\n",
-};
+/**
+ * Defines `require` in an ES module, because CommonJS libraries load Node's modules with it. It
+ * needs no `import.meta`, which is empty once an application has bundled the client as CommonJS.
+ */
+const requireBanner = { js: "const require = (name) => process.getBuiltinModule(name);\n" };
 
 /** Directories that libraries read at runtime. They are copied next to the bundle. */
 const filesOfLibraries = { "classic-level": "prebuilds" };

@@ -2,6 +2,9 @@
  * Runs before packing. Links the bundled workspace packages into this package's node_modules, where
  * npm looks for them. npm follows the links and packs the files that each package lists. The links
  * do not change module resolution, so they can stay.
+ *
+ * A bundled package names its libraries only as `devDependencies`, and the client depends on them.
+ * Beside another release of such a library, npm would take it for bundled, and not install it.
  */
 import { lstatSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

@@ -1,6 +1,6 @@
-/** Tests the client as users get it: packed, and installed in an otherwise empty project. */
+/** Tests the client as users get it: packed, and installed in projects as people have them. */
 import { spawn } from "node:child_process";
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 
@@ -11,6 +11,8 @@ import { Scratch } from "./support/scratch.ts";
 /** Matches npm's errors for an unreachable registry. */
 const offline =
   /\b(ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENOTCACHED|ENETUNREACH)\b/;
+
+const quietly = ["--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"];
 
 /** An application that is type-checked and then run. */
 const application = `
@@ -66,6 +68,7 @@ interface PackedFile {
 let scratch: Scratch;
 let files: readonly string[] = [];
 let install: Ended;
+let tarball: string;
 const project = (): string => join(scratch.path, "project");
 
 beforeAll(async () => {
@@ -78,10 +81,9 @@ beforeAll(async () => {
   const manifest = { name: "application", private: true, type: "module" };
   writeFileSync(join(project(), "package.json"), JSON.stringify(manifest));
   writeFileSync(join(project(), "main.ts"), application);
-  const [tarball = ""] = readdirSync(scratch.path).filter((name) => name.endsWith(".tgz"));
-  const quietly = ["--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"];
+  tarball = join(scratch.path, readdirSync(scratch.path).find((it) => it.endsWith(".tgz")) ?? "");
   const briefly = ["--fetch-retries=1", "--fetch-timeout=20000"];
-  install = await run("npm", ["install", ...quietly, ...briefly, `../${tarball}`], project());
+  install = await run("npm", ["install", ...quietly, ...briefly, tarball], project());
 });
 
 afterAll(async () => {
@@ -134,6 +136,56 @@ test("in an empty project it runs against a cluster", async (context) => {
     kinds: ["snapshot", "snapshot-part", "snapshot-end"],
   });
 });
+
+test.for([
+  ["npm", "etcd3@1.1.2"],
+  ["npm", "protobufjs@7"],
+  ["pnpm", "etcd3@1.1.2"],
+] as const)("%s installs it beside %s, and `require` loads it", async ([tool, other], context) => {
+  skipOffline(context);
+  const folder = newProject(`${tool}-${other}`);
+  const add = tool === "npm" ? ["install", ...quietly] : ["exec", "--yes", "pnpm", "add"];
+  const flags = tool === "npm" ? [] : ["--", "--ignore-scripts"];
+  for (const what of [other, tarball])
+    expect(await run("npm", [...add, ...flags, what], folder)).toMatchObject({ code: 0 });
+  const program = `require("${other.split("@")[0]}"); typeof require("@meridian/client").connect`;
+  expect(await run(process.execPath, ["-p", program], folder)).toEqual(printing("function"));
+});
+
+test.for(["meridian", "@meridian/client"])("%s runs in a bundle", async (name, context) => {
+  skipOffline(context);
+  const folder = newProject(`bundled-${name.length}`);
+  const tools = ["webpack", "webpack-cli", tarball];
+  expect(await run("npm", ["install", ...quietly, ...tools], folder)).toMatchObject({ code: 0 });
+  symlinkSync(root, join(folder, "node_modules/meridian"));
+  await using cluster = await Cluster.start(scratch, 1);
+  const program = `import { connect } from "${name}";
+    connect({ endpoints: "${cluster.nodes[0]?.address}" }).then(async (client) => {
+      console.log((await client.exists("/global")).exists);
+      await client.close();
+    });`;
+  writeFileSync(join(folder, "app.mjs"), program);
+  const bundlers = {
+    [join(root, "node_modules/.bin/esbuild")]: "--bundle --platform=node --outfile=dist/main.js",
+    [join(folder, "node_modules/.bin/webpack")]: "--target=node --mode=production",
+  };
+  for (const [bundler, flags] of Object.entries(bundlers)) {
+    expect(await run(bundler, ["./app.mjs", ...flags.split(" ")], folder)).toMatchObject({
+      code: 0,
+    });
+    expect(await run(process.execPath, ["dist/main.js"], folder)).toEqual(printing("true"));
+    rmSync(join(folder, "dist"), { recursive: true });
+  }
+});
+
+const printing = (line: string): Ended => ({ code: 0, output: `${line}\n` });
+
+function newProject(name: string): string {
+  const folder = join(scratch.path, name);
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), '{ "name": "application", "private": true }');
+  return folder;
+}
 
 /** Skips the test if the registry is unreachable. Any other failure is ours. */
 function skipOffline(context: TestContext): void {

@@ -15,13 +15,16 @@ export interface Manifest {
 
 /**
  * Finds dependencies that are unused, undeclared or missing a project reference. A package that
- * bundles sibling packages must declare their dependencies too, or they would not be installed.
+ * bundles sibling packages must declare their dependencies too, or they would not be installed. The
+ * siblings name libraries only as `devDependencies`; see packages/client/bundle.mjs.
  */
 export function dependencyBreaches(manifest: Manifest): Breach[] {
   const imported = importedPackages(manifest);
   const packageJson = JSON.parse(manifest.packageJson.text) as PackageJson;
   const { dependencies = {}, bundleDependencies = [] } = packageJson;
-  const bundled = neededBy(bundleDependencies, manifest.sisters ?? {});
+  const bundled = neededBy(bundleDependencies, manifest.sisters ?? {}, "dependencies");
+  const lent = neededBy(bundleDependencies, manifest.sisters ?? {}, "devDependencies");
+  const available = [...Object.keys(dependencies), ...librariesOfBundler(manifest)];
   const { references = [] } = JSON.parse(manifest.tsconfig.text) as Tsconfig;
   const declared = Object.keys(dependencies);
   for (const name of declared) {
@@ -33,7 +36,7 @@ export function dependencyBreaches(manifest: Manifest): Breach[] {
   }
   const referenced = references.map(({ path }) => path.replace(/^\.\.\//, scope));
   const missing = [...imported].flatMap(([name, where]) => [
-    ...(declared.includes(name) ? [] : [`${where}: ${name} is no dependency in package.json`]),
+    ...(available.includes(name) ? [] : [`${where}: ${name} is no dependency in package.json`]),
     ...(!name.startsWith(scope) || referenced.includes(name)
       ? []
       : [`${where}: ${name} is no reference in tsconfig.json`]),
@@ -43,7 +46,7 @@ export function dependencyBreaches(manifest: Manifest): Breach[] {
     ...unbundled(bundled, declared, bundleDependencies, manifest.packageJson),
     ...unused(
       declared,
-      new Map([...imported, ...bundled]),
+      new Map([...imported, ...bundled, ...lent]),
       manifest.packageJson,
       (name) => `"${name}"`,
     ),
@@ -69,14 +72,24 @@ function importedPackages({ name, sources }: Manifest): Map<string, string> {
 function neededBy(
   bundled: readonly string[],
   sisters: Readonly<Record<string, TextFile>>,
+  field: "dependencies" | "devDependencies",
 ): Map<string, string> {
   const needed = new Map<string, string>();
   for (const name of bundled) {
     const text = sisters[name.replace(scope, "")]?.text ?? "{}";
-    const { dependencies = {} } = JSON.parse(text) as PackageJson;
+    const dependencies = (JSON.parse(text) as PackageJson)[field] ?? {};
     for (const dependency of Object.keys(dependencies)) needed.set(dependency, name);
   }
   return needed;
+}
+
+/** The libraries that a bundled package gets from the package that bundles it. */
+function librariesOfBundler({ name, sisters = {} }: Manifest): readonly string[] {
+  return Object.values(sisters).flatMap(({ text }) => {
+    const { dependencies = {}, bundleDependencies = [] } = JSON.parse(text) as PackageJson;
+    if (!bundleDependencies.includes(scope + name)) return [];
+    return Object.keys(dependencies).filter((dependency) => !dependency.startsWith(scope));
+  });
 }
 
 /** Finds dependencies of bundled packages that the outer package neither declares nor bundles. */
@@ -89,7 +102,7 @@ function unbundled(
   return [...needed].flatMap(([name, by]) => {
     const line = text.split("\n").findIndex((candidate) => candidate.includes(`"${by}"`)) + 1;
     if (!declared.includes(name)) return [breach(path, line, `${by} needs ${name}`)];
-    if (!name.startsWith(scope) || bundled.includes(name)) return [];
+    if (bundled.includes(name)) return [];
     return [breach(path, line, `${by} is bundled, and ${name}, which it needs, is not`)];
   });
 }
@@ -110,6 +123,7 @@ function unused(
 
 interface PackageJson {
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
   readonly bundleDependencies?: readonly string[];
 }
 
