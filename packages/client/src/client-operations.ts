@@ -10,13 +10,14 @@ import { closed } from "./connection/request-error.ts";
 import { type InQueue, joinPages } from "./operations/child-list.ts";
 import {
   childrenDraft,
+  conditionBody,
   createBody,
   existsDraft,
   getDraft,
   multiBody,
+  partDraft,
   setBody,
   syncDraft,
-  versionNumber,
 } from "./operations/draft.ts";
 import { RawReader } from "./operations/raw-reader.ts";
 import { RawSession } from "./operations/raw-session.ts";
@@ -142,7 +143,9 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     options: VersionOptions = noOptions,
   ): Promise<Written> {
     if (options !== noOptions) checkOptions(options, optionNames.version);
-    const request = setRequest(setBody(path, data, options.version));
+    const body = setBody(path, data, options);
+    const { part } = options as Pinned;
+    const request = part === undefined ? setRequest(body) : partDraft(body, part);
     return written(await this.#write(path, request, options), this.#settling);
   }
 
@@ -151,7 +154,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     if (options !== noOptions) checkOptions(options, optionNames.delete);
     const { recursive = false, ...how } = options;
     if (recursive) return await this.#deleteSubtree(path, how);
-    const request = deleteRequest({ path, version: versionNumber(options.version) });
+    const request = deleteRequest(conditionBody(path, options));
     return new FinishedWrite(await this.#write(path, request, options), this.#settling);
   }
 
@@ -189,7 +192,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     if (options !== noOptions) checkOptions(options, optionNames.read);
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.read(path);
-    return nodeValue(await this.#read(path, options, () => getDraft(path)));
+    const { part } = options as Pinned;
+    return nodeValue(await this.#read(path, options, () => getDraft(path, part)));
   }
 
   /** Checks whether a znode exists. */
@@ -211,10 +215,10 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.childList(path, options);
     const next = sharedDeadline(this.#context.runtime, options);
-    const { queue } = options as InQueue;
+    const how = options as InQueue;
     return await joinPages(options.startAfter ?? "", Math.ceil(limit), async (after, count) => {
       const page = { withStats, withData, limit: count, after };
-      const answer = await this.#read(path, next(), () => childrenDraft(path, page, queue));
+      const answer = await this.#read(path, next(), () => childrenDraft(path, page, how));
       const { response } = answer;
       if (!response.children?.children.some(isPlaceholder)) return childPage(answer, withData);
       const children = await withZoneRoots({ path, withData }, response.children, (root, draft) => {

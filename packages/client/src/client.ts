@@ -44,8 +44,7 @@ import type { UnreleasedSession } from "./sessions/session.ts";
  * at another one until the operation's deadline. Reads that are not strict also try other regions.
  *
  * All methods reject with a `MeridianError`. The code UNKNOWN means that a write may have been
- * applied; any other code means that it was not. The caller must not change the data of a write
- * until its promise settles.
+ * applied; any other code means that it was not. A write copies the data that it is given.
  */
 export class Meridian extends ClientOperations {
   readonly #parts: ClientParts;
@@ -245,6 +244,7 @@ export class Meridian extends ClientOperations {
 
   protected override async release(): Promise<readonly UnreleasedSession[]> {
     const { renewing, sharedChannels } = this.#parts;
+    this.#recipes.writers.close();
     return (await sharedChannels.leave(Promise.all([super.release(), renewing.close()]))).flat();
   }
 }

@@ -85,8 +85,8 @@ export const optionNames = {
     "parents",
     "access",
   ],
-  setPart: ["kind", "path", "data", "version"],
-  versionPart: ["kind", "path", "version"],
+  setPart: ["kind", "path", "data", "version", "created"],
+  versionPart: ["kind", "path", "version", "created"],
   receipts: ["deadlineMs", "signal", "onUnanswered", "onOmitted", "region", "limit", "id"],
   journal: ["deadlineMs", "signal", "onUnanswered", "onOmitted", "region", "limit", "path"],
   watch: [
@@ -154,5 +154,14 @@ export const optionNames = {
   move: ["deadlineMs", "signal", "onStep", "onCopying"],
   removal: ["deadlineMs", "signal", "dryRun", "force"],
   /** Options that only the SDK's own recipes pass. */
-  internal: ["pinned", "queue", "atHomeOnly", "isForHold", "origins", "layout"],
+  internal: [
+    "pinned",
+    "queue",
+    "atHomeOnly",
+    "isForHold",
+    "origins",
+    "layout",
+    "part",
+    "onlyLeaves",
+  ],
 } as const;

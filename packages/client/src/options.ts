@@ -1,3 +1,4 @@
+import type { Creation } from "./operations/creation.ts";
 import type { ReadConsistency, TopologySnapshot } from "@meridian/routing";
 import type { OpenChannel } from "./connection/channel.ts";
 import type { ConnectionLimits, SessionState } from "./connection/pipeline-context.ts";
@@ -234,22 +235,32 @@ export interface DeleteOptions extends VersionOptions {
   readonly recursive?: boolean | undefined;
 }
 
-/** One part of a multi. The caller must not change its data until the multi has completed. */
+/** What a part of a multi expects of an existing znode. */
+export interface NodeCondition {
+  /** Required version of the znode's data. The default, -1, matches any version. */
+  readonly version?: number | undefined;
+  /**
+   * A Stat of the znode that is meant. If another has taken its path, the multi fails with NO_NODE.
+   * Such a multi is never provisional. Not for eventual zones.
+   */
+  readonly created?: Creation | undefined;
+}
+
+/** One part of a multi. */
 export type MultiOperation =
   | ({
       readonly kind: "create";
       readonly path: string;
       readonly data?: string | Uint8Array | undefined;
     } & CreateTraits)
-  | {
+  | ({
       readonly kind: "set";
       readonly path: string;
       readonly data: string | Uint8Array;
-      readonly version?: number | undefined;
-    }
-  | { readonly kind: "delete"; readonly path: string; readonly version?: number | undefined }
-  /** Requires the node to exist and, unless `version` is -1, to have that version. */
-  | { readonly kind: "check"; readonly path: string; readonly version?: number | undefined };
+    } & NodeCondition)
+  | ({ readonly kind: "delete"; readonly path: string } & NodeCondition)
+  /** Requires the node to exist, and to meet the condition. */
+  | ({ readonly kind: "check"; readonly path: string } & NodeCondition);
 
 /** Default limits of a client. */
 export const DEFAULT_LIMITS: ConnectionLimits = {

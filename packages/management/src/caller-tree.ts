@@ -139,7 +139,7 @@ export class CallerTree implements PlainTree {
   }
 
   set(...[path, data, options = {}]: Parameters<PlainTree["set"]>): Promise<unknown> {
-    return this.#write(path, { set: setBody(path, data, options.version) });
+    return this.#write(path, { set: setBody(path, data, options) });
   }
 
   delete(...[path, options = {}]: Parameters<PlainTree["delete"]>): Promise<unknown> {

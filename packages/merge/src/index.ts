@@ -19,6 +19,7 @@ export {
 } from "./conflict-policy.ts";
 export { parseCounter } from "./counter-text.ts";
 export { deleteValue, type Dot } from "./edit.ts";
+export { excerptOf, withExcerpt } from "./excerpt.ts";
 export { driftMaxMs, hybridStart, observe, tick } from "./hybrid-clock.ts";
 export { dataOf, nullData } from "./null-data.ts";
 export {

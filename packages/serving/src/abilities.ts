@@ -5,8 +5,9 @@
  *
  * - `named-releases`: every node names its release in its calls, so those that do not are refused.
  * - `safe-defaults`: entries and records hold the choices that the previous release left unsaid.
+ * - `recipe-rules`: the tree applies the rules of `meetsRecipeRules`.
  */
-export const abilities = ["named-releases", "safe-defaults"] as const;
+export const abilities = ["named-releases", "safe-defaults", "recipe-rules"] as const;
 
 /** The name of an ability. */
 type Ability = (typeof abilities)[number];

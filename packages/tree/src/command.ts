@@ -7,7 +7,7 @@ import type { EntryRules } from "./earlier/entry-rules.ts";
 import type { Settlement } from "./provisional/provisional-writes.ts";
 import type { WriteIdentity } from "./provisional/write-identities.ts";
 import type { AccessList } from "./nodes/access-list.ts";
-import type { CreateMode } from "./nodes/stat.ts";
+import type { CreateMode, Stat } from "./nodes/stat.ts";
 import type { TreeErrorCode } from "./result.ts";
 import type { ContentPart } from "./stores/incoming.ts";
 import type { Loss } from "./zones/journal.ts";
@@ -97,11 +97,9 @@ export type NodeOperation =
       readonly isAddition?: boolean;
       readonly writtenMs?: number;
     }
-  | {
+  | (Condition & {
       readonly kind: "set";
-      readonly path: string;
       readonly data: Uint8Array;
-      readonly version: number;
       /** The time of the client's original write, for settled provisional writes. */
       readonly writtenMs?: number;
       /**
@@ -109,9 +107,17 @@ export type NodeOperation =
        * `data` is applied.
        */
       readonly base?: Uint8Array;
-    }
-  | { readonly kind: "delete"; readonly path: string; readonly version: number }
-  | { readonly kind: "check"; readonly path: string; readonly version: number };
+    })
+  | (Condition & { readonly kind: "delete" })
+  | (Condition & { readonly kind: "check" });
+
+/** What a write expects of an existing node. */
+interface Condition {
+  readonly path: string;
+  readonly version: number;
+  /** Tells the node from the others that have had its path. If absent, any of them will do. */
+  readonly created?: Pick<Stat, "czxid" | "ctimeMs"> | undefined;
+}
 
 /** A single-node write that may be accepted provisionally. */
 export type ProvisionalOperation =

@@ -108,6 +108,7 @@ export {
   type Settlement,
   settledMax,
 } from "./provisional/provisional-writes.ts";
+export { meetsRecipeRules } from "./recipes/recipe-rules.ts";
 export { isLockout } from "./access/access-check.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";

@@ -1,4 +1,4 @@
-/** The last release's SDK shares a counter, a queue and a lock with today's, on today's servers. */
+/** The last release's SDK shares its recipes and their data with today's, on today's servers. */
 import { join } from "node:path";
 
 import type { connect, Meridian } from "@meridian/client";
@@ -56,6 +56,35 @@ test("the last release's SDK shares its recipes with today's", async (context) =
       await item.ack();
       await using _ = await one.lock(`${zone}/recipes/lock`).acquire({ deadlineMs });
       expect(await other.lock(`${zone}/recipes/lock`).tryAcquire()).toBeUndefined();
+      await shareTheRest(one, other, `${zone}/recipes`);
     }
   }
 });
+
+/** `one` holds or writes, and `other` must be excluded, or read that. */
+async function shareTheRest(one: Meridian, other: Meridian, root: string): Promise<void> {
+  const briefly = { deadlineMs: 500 };
+  await using _permit = await one.semaphore(`${root}/pool`, 1).acquire({ deadlineMs });
+  expect(await other.semaphore(`${root}/pool`, 1).tryAcquire()).toBeUndefined();
+  await using _writer = await one.readWriteLock(`${root}/shared`).write({ deadlineMs });
+  expect(await other.readWriteLock(`${root}/shared`).tryRead()).toBeUndefined();
+  await using _leader = await one.election(`${root}/vote`).elect({ deadlineMs });
+  await using _member = await one.membership(`${root}/team`).join({ name: "a", deadlineMs });
+  const late = { code: "DEADLINE" };
+  await expect(other.election(`${root}/vote`).elect(briefly)).rejects.toMatchObject(late);
+  const joining = other.membership(`${root}/team`).join({ name: "a", ...briefly });
+  await expect(joining).rejects.toMatchObject(late);
+
+  await one.delayQueue(`${root}/later`).offer("due", { delayMs: 100 });
+  await (await other.delayQueue(`${root}/later`).take({ deadlineMs })).ack();
+  const strict = { consistency: "strict" } as const;
+  for (const name of [`${one.region}-1`, `${one.region}-2`]) {
+    await one.replicatedMap(`${root}/map`).set(name, { name });
+    await one.replicatedSet(`${root}/set`).add(name);
+    expect(await other.replicatedMap(`${root}/map`).get(name, strict)).toEqual({ name });
+    expect(await other.replicatedSet(`${root}/set`).has(name, strict)).toBe(true);
+  }
+  const fields = await other.replicatedMap(`${root}/map`).entries(strict);
+  const elements = await one.replicatedSet(`${root}/set`).values(strict);
+  expect(new Set(fields.keys())).toEqual(new Set(elements));
+}

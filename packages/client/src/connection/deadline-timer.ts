@@ -14,7 +14,8 @@ const timerMaxMs = 2 ** 31 - 1;
 export class DeadlineTimer {
   readonly #runtime: Runtime;
   readonly #ring: () => void;
-  #atMs = Infinity;
+  /** When the timer is due. Only this class sets it. */
+  atMs: number = Infinity;
   #cancel: (() => void) | undefined;
 
   constructor(runtime: Runtime, ring: () => void) {
@@ -24,13 +25,13 @@ export class DeadlineTimer {
 
   /** Schedules the timer to fire no later than `atMs`. */
   setNoLaterThan(atMs: number): void {
-    if (atMs >= this.#atMs) return;
+    if (atMs >= this.atMs) return;
     this.#cancel?.();
-    this.#atMs = atMs;
+    this.atMs = atMs;
     const delayMs = Math.max(0, Math.ceil(atMs - this.#runtime.nowMs()));
     const timerMs = Math.min(delayMs, timerMaxMs);
     this.#cancel = this.#runtime.after(timerMs, () => {
-      this.#atMs = Infinity;
+      this.atMs = Infinity;
       this.#cancel = undefined;
       this.#ring();
     });
@@ -40,6 +41,6 @@ export class DeadlineTimer {
   clear(): void {
     this.#cancel?.();
     this.#cancel = undefined;
-    this.#atMs = Infinity;
+    this.atMs = Infinity;
   }
 }

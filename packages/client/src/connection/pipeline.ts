@@ -2,11 +2,12 @@ import { settlingMsMax } from "@meridian/routing";
 import { Consistency, type IResponse, isBarring, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
 import type { Position, PositionMap } from "../causality/position.ts";
-import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
+import type { DraftRequest } from "../operations/request.ts";
 import type { Holds } from "../sessions/holds.ts";
 import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
+import { noteWrittenNodes } from "../sessions/written-nodes.ts";
 import { type Subscription, Subscriptions } from "../watch/subscription.ts";
 import { CircuitBreaker } from "./circuit-breaker.ts";
 import { Connector } from "./connector.ts";
@@ -96,9 +97,7 @@ export class ClientPipeline {
       if (error.code === "NOT_LEADER") this.#connector.leave(error);
       this.#pump();
     });
-    this.#session = options.hasSession
-      ? new SessionKeeper(context, options.name, (reason) => this.#expire(reason), options.moved)
-      : undefined;
+    this.#session = options.hasSession ? this.#newKeeper() : undefined;
     this.#connector = new Connector({
       runtime,
       pool,
@@ -153,6 +152,12 @@ export class ClientPipeline {
       onBehind: (read, error) => this.noteBehind(read, error),
       pump: () => this.#pumpWaiting(),
     }).timer;
+  }
+
+  #newKeeper(): SessionKeeper {
+    const onLapsed = (reason: MeridianError): void => this.#expire(reason);
+    const events = { onLapsed, onLasting: () => this.#pumpWaiting() };
+    return new SessionKeeper(this.#context, this.name, events, this.#options.moved);
   }
 
   /** Whether the pipeline accepts requests: it is not closed, and its session has not expired. */
@@ -246,6 +251,9 @@ export class ClientPipeline {
     this.#outbox.add(pending);
     this.#deadlines.setNoLaterThan(pending.deadlineAtMs);
     this.#doubtLater();
+    // A process that was frozen may get here before its timers.
+    const session = this.#session;
+    if (session !== undefined && nowMs >= session.alarm.atMs) session.isInDoubt = true;
     const stream = this.#outbox.isFull ? undefined : this.#sendingStream();
     if (stream !== undefined && pending.bytes < largeBytesMin) {
       this.#transmit(pending, stream, nowMs);
@@ -400,6 +408,7 @@ export class ClientPipeline {
   #sendingStream(): NodeStream | undefined {
     if (this.#isExpiring || this.#throttle.isBlocked) return undefined;
     if (this.#session === undefined) return this.#connector.openingStream;
+    if (this.#session.isInDoubt) return undefined;
     return this.#connector.stream ?? this.#connector.hopefulStream;
   }
 
@@ -493,31 +502,12 @@ export class ClientPipeline {
     }
     if (pending.sequence > 0) this.#session?.current.answered(pending);
     if (error?.code === "MOVED") this.#outbox.moved(pending);
-    if (pending.sequence > 0) this.#noteNodes(pending, response, error);
+    if (pending.sequence > 0)
+      noteWrittenNodes(this.#session?.current, this.#options, pending, response, error);
     this.#moveToken(stream, response);
     if (pending.isSettled) return;
     pending.isSettled = true;
     pending.settle(error, response, stream);
-  }
-
-  /** Records the ephemeral nodes that a numbered write has deleted and created. */
-  #noteNodes(pending: PendingRequest, response: IResponse, error?: MeridianError): void {
-    const { request, isSettled } = pending;
-    const session = this.#session?.current;
-    // A caller that has given up may have created the node again, at another home.
-    if (!error && !isSettled && !response.provisional) this.#noteDeleted(request);
-    if (session === undefined || !makesEphemeral(request)) return;
-    if (isSettled && !error && !hasCreated(response)) return;
-    session.owned.add(request, response, error);
-    if (pending.isForHold !== true) session.holds.created.add(request, response, error);
-    const made = error ? undefined : session.done(pending);
-    if (made !== undefined) this.#options.onEphemerals?.(made);
-  }
-
-  #noteDeleted(request: DraftRequest): void {
-    for (const part of request.multi?.operations ?? [request]) {
-      if (part.delete !== undefined) this.#options.onDeleted?.(part.delete.path);
-    }
   }
 
   #noteIdentities({ welcome }: NodeStream, index: number): void {
@@ -599,9 +589,14 @@ export class ClientPipeline {
     this.#throttle.rewind();
     const isVacated = this.#options.isVacated?.(session.current, session.isStranger) === true;
     // A moved session takes no writes, and so needs no successor.
-    if (isVacated ? this.#options.moved !== undefined : !session.isReplaceable) {
+    const isMoved = this.#options.moved !== undefined;
+    const isSilent = isVacated ? !isMoved : session.isReplaceable;
+    const lost = [...this.#lost, session.current.holds];
+    if (!isSilent) {
+      // The places of waiters are no holds, so their loss stops no other request.
+      const goesOn = !isMoved && this.#outbox.count > 0 && lost.every(({ isEmpty }) => isEmpty);
       // Expire the session first, so that a caller that reacts immediately cannot reuse it.
-      this.#lost = [...this.#lost, session.current.holds];
+      this.#lost = lost;
       this.#isExpiring = true;
       try {
         session.expire(!isVacated);
@@ -609,15 +604,15 @@ export class ClientPipeline {
         this.#isExpiring = false;
       }
       this.#connector.detach();
-      this.#endAll(reason);
-      return;
+      if (!goesOn || this.#isClosed) return this.#endAll(reason);
     }
     for (const pending of this.#outbox.all()) {
       if (pending.isSettled || pending.maybeApplied) {
         this.#end(pending, lostError(pending, reason));
       } else pending.sequence = 0;
     }
-    session.replace(!isVacated);
+    if (isSilent) session.replace(!isVacated);
+    else this.renew();
     this.#connector.restart();
     this.#pump();
   }
@@ -692,9 +687,4 @@ export class ClientPipeline {
     const last = failure === undefined ? "" : ` (${failure.description})`;
     return new MeridianError(this.#options.unavailable, `${this.name}: ${why}${last}`, options);
   }
-}
-
-/** Whether a response is that of a create, and not that of the no-op which took its place. */
-function hasCreated(response: IResponse): boolean {
-  return (response.multi?.parts ?? [response]).some(({ node }) => Boolean(node?.path));
 }

@@ -2,9 +2,10 @@ import { type IQueueQuery, MeridianError, type MeridianErrorCode } from "@meridi
 import { joinPath } from "@meridian/zones";
 import type { Child, ChildList, Listed } from "./result.ts";
 
-/** The option with which a recipe lists the contenders for a lock. */
+/** The options with which a recipe lists the contenders for a lock, or a queue's free items. */
 export interface InQueue {
   readonly queue?: IQueueQuery;
+  readonly onlyLeaves?: boolean;
 }
 
 /** The usual page size. The server may return fewer entries. */

@@ -3,21 +3,26 @@ import { nullData } from "@meridian/merge";
 import {
   CreateMode,
   type ICreate,
+  type IDelete,
   type IListLosses,
   type IListReceipts,
   type IMultiOperation,
   invalidArgument,
   type IPosition,
-  type IQueueQuery,
   type ISetData,
   MeridianError,
 } from "@meridian/wire";
 import { checkOptions } from "../option-check.ts";
 import { optionNames } from "../option-names.ts";
-import type { CreateModeName, CreateTraits, MultiOperation } from "../options.ts";
+import type { CreateModeName, CreateTraits, MultiOperation, NodeCondition } from "../options.ts";
+import { type Creation, creationOf } from "./creation.ts";
+import type { InQueue } from "./child-list.ts";
 import { blankPart, draftRequest, type DraftRequest } from "./request.ts";
 
 const empty = new Uint8Array(0);
+
+/** No znode has this version, so a node that ignores a `Part` cannot take it for the whole. */
+const unmatchedVersion = -2;
 
 const modes: Readonly<Record<CreateModeName, number>> = {
   persistent: CreateMode.PERSISTENT,
@@ -36,7 +41,7 @@ const modes: Readonly<Record<CreateModeName, number>> = {
 type Utf16 = string & { isWellFormed(): boolean };
 
 /**
- * Encodes data for the wire. Strings become UTF-8.
+ * Encodes data for the wire. Strings become UTF-8. Bytes are copied, since they are sent later.
  * @throws {MeridianError} BAD_ARGUMENTS for other types, and for text that UTF-8 cannot encode.
  */
 export function dataBytes(data: string | Uint8Array): Uint8Array {
@@ -44,14 +49,8 @@ export function dataBytes(data: string | Uint8Array): Uint8Array {
     if ((data as Utf16).isWellFormed()) return Buffer.from(data);
     throw badArguments("the text contains an unpaired surrogate, which UTF-8 cannot encode");
   }
-  if (isUint8Array(data)) return data;
+  if (isUint8Array(data)) return data.byteLength === 0 ? data : Buffer.from(data);
   throw invalidArgument("data must be a string or a Uint8Array", data);
-}
-
-/** Like `dataBytes`, but a copy, for data that is written after the call has returned or waited. */
-export function keptBytes(data: string | Uint8Array): Uint8Array {
-  const bytes = dataBytes(data);
-  return bytes === data && bytes.byteLength > 0 ? Buffer.from(bytes) : bytes;
 }
 
 /**
@@ -95,12 +94,17 @@ export function createBody(
 }
 
 /** The body of a request that replaces data. */
-export function setBody(path: string, data: string | Uint8Array, version?: number): ISetData {
+export function setBody(
+  path: string,
+  data: string | Uint8Array,
+  { version, created }: NodeCondition,
+): ISetData {
   return {
     path,
     data: dataBytes(data),
     isNull: data === nullData,
     version: versionNumber(version),
+    created: created && creationBody(created),
   };
 }
 
@@ -112,6 +116,20 @@ export function versionNumber(version: number | undefined): number {
   if (version === undefined) return -1;
   if (Number.isInteger(version) && version >= -1 && version < 2 ** 31) return version;
   throw invalidArgument("version must be a non-negative integer, or -1 for any version", version);
+}
+
+/**
+ * Encodes a delete or a check for the wire.
+ * @throws {MeridianError} BAD_ARGUMENTS if the condition is invalid.
+ */
+export function conditionBody(path: string, { version, created }: NodeCondition): IDelete {
+  return { path, version: versionNumber(version), created: created && creationBody(created) };
+}
+
+function creationBody(created: Creation): Creation {
+  if ([created.czxid, created.ctimeMs].every((it) => Number.isSafeInteger(it) && it >= 0))
+    return creationOf(created);
+  throw invalidArgument("created must be the Stat of a znode", created);
 }
 
 /**
@@ -128,23 +146,32 @@ export function multiBody(operation: MultiOperation): IMultiOperation {
       checkOptions(operation, optionNames.setPart);
       return {
         ...blankPart,
-        set: setBody(path, operation.data, operation.version),
+        set: setBody(path, operation.data, operation),
       };
     case "delete":
       checkOptions(operation, optionNames.versionPart);
-      return { ...blankPart, delete: { path, version: versionNumber(operation.version) } };
+      return { ...blankPart, delete: conditionBody(path, operation) };
     case "check":
       checkOptions(operation, optionNames.versionPart);
-      return { ...blankPart, check: { path, version: versionNumber(operation.version) } };
+      return { ...blankPart, check: conditionBody(path, operation) };
   }
   const { kind } = operation as { readonly kind: unknown };
   throw invalidArgument("the kind of an operation must be create, set, delete or check", kind);
 }
 
-/** A request that reads a node. */
-export function getDraft(path: string): DraftRequest {
+/** A request that replaces the excerpt of one member of a set or a map; see `Part`. */
+export function partDraft(set: ISetData, name: string): DraftRequest {
+  const request = draftRequest();
+  request.set = { ...set, version: unmatchedVersion };
+  request.part = { name, version: set.version };
+  return request;
+}
+
+/** A request that reads a node or, with `part`, an excerpt of it. */
+export function getDraft(path: string, part?: string): DraftRequest {
   const request = draftRequest();
   request.get = { path, withState: false };
+  if (part !== undefined) request.part = { name: part, version: 0 };
   return request;
 }
 
@@ -180,10 +207,10 @@ export function syncDraft(path: string): DraftRequest {
 export function childrenDraft(
   path: string,
   page: { withStats: boolean; withData: boolean; limit: number; after: string },
-  queue?: IQueueQuery,
+  { queue, onlyLeaves = false }: InQueue = {},
 ): DraftRequest {
   const request = draftRequest();
-  request.children = { path, ...page, isWhole: false, atTemplate: "", queue };
+  request.children = { path, ...page, isWhole: false, atTemplate: "", queue, onlyLeaves };
   return request;
 }
 

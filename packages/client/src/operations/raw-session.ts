@@ -58,12 +58,12 @@ export class RawSession {
 
   /** Replaces the data of a znode, regardless of its version. See `submit`. */
   set(path: string, data: Uint8Array, settle: Settle): void {
-    this.submit(setRequest({ path, data, isNull: false, version: -1 }), settle);
+    this.submit(setRequest({ path, data, isNull: false, version: -1, created: undefined }), settle);
   }
 
   /** Deletes a znode, regardless of its version. See `submit`. */
   delete(path: string, settle: Settle): void {
-    this.submit(deleteRequest({ path, version: -1 }), settle);
+    this.submit(deleteRequest({ path, version: -1, created: undefined }), settle);
   }
 
   /** Reads a znode. `consistency` is the protocol's enum value. See `submit`. */

@@ -84,7 +84,8 @@ export const blankPart: IMultiOperation = {
 
 /** A no-op write, which uses up the sequence number of an abandoned write. */
 export function emptyWrite(): DraftRequest {
-  return multiRequest({ operations: [{ ...blankPart, check: { path: "/", version: -1 } }] });
+  const check = { path: "/", version: -1, created: undefined };
+  return multiRequest({ operations: [{ ...blankPart, check }] });
 }
 
 /** A request that ends a watch. */
@@ -118,6 +119,12 @@ function partBytes({ create, set, delete: removal, check }: IMultiOperation): nu
     bytes += 16 + scheme.length + Buffer.byteLength(id);
   }
   return bytes;
+}
+
+/** Whether a write is meant for one znode only, and for no later one at its path. */
+export function namesCreation(request: IRequest): boolean {
+  const parts: readonly Partial<IMultiOperation>[] = request.multi?.operations ?? [request];
+  return parts.some((part) => (part.set ?? part.check ?? part.delete)?.created !== undefined);
 }
 
 /** Whether a write creates an ephemeral node if it succeeds. */

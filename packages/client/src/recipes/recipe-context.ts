@@ -13,6 +13,7 @@ import type {
   ChildrenOptions,
   CreateOptions,
   MultiOperation,
+  NodeCondition,
   ReadOptions,
   SessionEvent,
   VersionOptions,
@@ -37,8 +38,12 @@ export interface RecipeClient {
     data?: string | Uint8Array,
     options?: CreateOptions & Pinned,
   ): Promise<Written>;
-  set(path: string, data: string | Uint8Array, options?: VersionOptions & Pinned): Promise<Written>;
-  delete(path: string, options?: VersionOptions & Pinned): Promise<Done>;
+  set(
+    path: string,
+    data: string | Uint8Array,
+    options?: VersionOptions & NodeCondition & Pinned,
+  ): Promise<Written>;
+  delete(path: string, options?: VersionOptions & NodeCondition & Pinned): Promise<Done>;
   multi(
     operations: readonly MultiOperation[],
     options?: OperationOptions & Pinned,

@@ -279,7 +279,7 @@ function behind({ path }: EventualWrite, cluster: string, cause: MeridianError):
 }
 
 function isConditional({ set, delete: deletion, multi }: IRequest): boolean {
-  if (multi === undefined) return ((set ?? deletion)?.version ?? -1) >= 0;
+  if (multi === undefined) return ((set ?? deletion)?.version ?? -1) !== -1;
   return multi.operations.some((part) => {
     return ((part.set ?? part.delete ?? part.check)?.version ?? -1) >= 0;
   });

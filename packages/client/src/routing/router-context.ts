@@ -27,6 +27,8 @@ export interface Pinned {
   readonly isForHold?: boolean | undefined;
   /** For a write to a counter, a set or a map: it fails with STALE in a zone of another layout. */
   readonly layout?: Layout | undefined;
+  /** For a get or a set of a set or a map: the one member that it is about; see `Part`. */
+  readonly part?: string | undefined;
 }
 
 /** A read request and its freshness requirements. */

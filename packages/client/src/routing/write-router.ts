@@ -3,7 +3,7 @@ import { MeridianError, ValueLayout } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Marks } from "../causality/marks.ts";
 import type { Settle } from "../connection/pending-request.ts";
-import { type DraftRequest, requestBytes } from "../operations/request.ts";
+import { type DraftRequest, namesCreation, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
 import type { Attempted } from "./held-writes.ts";
@@ -140,8 +140,10 @@ export class WriteRouter {
     return this.#context.directory().zones.policyOf(path);
   }
 
-  #isOffered(policy: ZonePolicy, { options }: AskedWrite): boolean {
+  #isOffered(policy: ZonePolicy, { options, request }: AskedWrite): boolean {
     if (policy.consistency !== "strict" || options.atHomeOnly === true) return false;
+    // Only the home knows who has a path now.
+    if (namesCreation(request)) return false;
     return mayHold(policy, this.#context.directory().region);
   }
 

@@ -8,16 +8,29 @@ import { ClusterSession } from "./session.ts";
 /** Maximum interval between the pings of a client that is not idle. */
 const pingMaxMs = 2_000;
 
+/** What a keeper tells its pipeline. */
+interface LeaseEvents {
+  readonly onLapsed: (reason: MeridianError) => void;
+  readonly onLasting: () => void;
+}
+
 /**
  * Maintains the session of a pipeline. It opens the session with the first hello and tracks its
  * lease on the client's own clock. When a session ends, it determines whether a new one may replace
  * it silently, or whether the caller must be notified.
  */
 export class SessionKeeper {
+  /** Fires when the lease may have run out. */
+  readonly alarm: DeadlineTimer;
+  /**
+   * Whether the alarm is due and has not judged the lease yet. Nothing is sent meanwhile: after a
+   * freeze, a write would be lost with the old session, and its outcome unknown.
+   */
+  isInDoubt = false;
   readonly #context: PipelineContext;
   readonly #cluster: string;
   readonly #onLapsed: (reason: MeridianError) => void;
-  readonly #alarm: DeadlineTimer;
+  readonly #onLasting: () => void;
   #current: ClusterSession;
   #stream: NodeStream | undefined;
   #isExpired = false;
@@ -40,19 +53,20 @@ export class SessionKeeper {
 
   /**
    * `onLapsed` is called when the lease runs out, or when the cluster has lost part of the
-   * session's work. The callback must then call `expire` or `replace`. `moved` is a session from
-   * another cluster that continues at this one.
+   * session's work. The callback must then call `expire` or `replace`. `onLasting` is called
+   * when a doubt ends otherwise. `moved` is a session from another cluster that continues here.
    */
   constructor(
     context: PipelineContext,
     cluster: string,
-    onLapsed: (reason: MeridianError) => void,
+    { onLapsed, onLasting }: LeaseEvents,
     moved?: ClusterSession,
   ) {
     this.#context = context;
     this.#cluster = cluster;
     this.#onLapsed = onLapsed;
-    this.#alarm = new DeadlineTimer(context.runtime, () => this.#onAlarm());
+    this.#onLasting = onLasting;
+    this.alarm = new DeadlineTimer(context.runtime, () => this.#onAlarm());
     this.#current = this.#newLedger(moved);
   }
 
@@ -156,7 +170,7 @@ export class SessionKeeper {
   /** Returns the hello for the next stream. */
   hello(): IHello {
     const hello = this.#current.hello(this.#context.runtime.nowMs());
-    this.#alarm.setNoLaterThan(this.#current.expiresAtMs);
+    this.alarm.setNoLaterThan(this.#current.expiresAtMs);
     return hello;
   }
 
@@ -175,7 +189,7 @@ export class SessionKeeper {
     this.#stream = stream;
     this.#current.welcomed(welcome);
     stream.pingIntervalMs = this.pingIntervalMs;
-    this.#alarm.setNoLaterThan(this.#expiresAtMs);
+    this.alarm.setNoLaterThan(this.#expiresAtMs);
     if (!wasOpen && this.#isRenewal) this.#tell("renewed");
     this.#isRenewal = false;
     if (!wasOpen) this.#tell("opened");
@@ -200,7 +214,7 @@ export class SessionKeeper {
   expire(isReported: boolean): void {
     this.watchMove(undefined);
     this.#isExpired = true;
-    this.#alarm.clear();
+    this.alarm.clear();
     if (isReported) this.#tell("expired");
   }
 
@@ -220,12 +234,13 @@ export class SessionKeeper {
   close({ isLeft }: { readonly isLeft: boolean }): void {
     this.watchMove(undefined);
     this.#isClosed = true;
-    this.#alarm.clear();
+    this.alarm.clear();
     if (!isLeft) this.#tell("closed");
   }
 
   #start(): void {
-    this.#alarm.clear();
+    this.alarm.clear();
+    this.isInDoubt = false;
     this.#isRenewal ||= this.#current.isOpen;
     this.#isExpired = false;
     this.#isDetached = false;
@@ -240,13 +255,17 @@ export class SessionKeeper {
 
   #onAlarm(): void {
     const { runtime } = this.#context;
+    this.isInDoubt = true;
     // After a process pause, responses that extend the lease may still be unread.
     runtime.defer(() =>
       runtime.defer(() => {
+        this.isInDoubt = false;
         if (this.#isExpired || this.#isClosed) return;
         const endsAtMs = this.#expiresAtMs;
-        if (runtime.nowMs() < endsAtMs) this.#alarm.setNoLaterThan(endsAtMs);
-        else this.#onLapsed(sessionExpired(this.#cluster, "no server confirmed it in time"));
+        if (runtime.nowMs() >= endsAtMs)
+          return this.#onLapsed(sessionExpired(this.#cluster, "no server confirmed it in time"));
+        this.alarm.setNoLaterThan(endsAtMs);
+        this.#onLasting();
       }),
     );
   }

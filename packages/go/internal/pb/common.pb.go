@@ -221,8 +221,8 @@ const (
 	// The subtree's quota is used up, or the cluster's disk or memory is full. Delete data, or raise
 	// the limit.
 	ErrorCode_ERROR_CODE_QUOTA_EXCEEDED ErrorCode = 9
-	// The session has ended, and its ephemeral znodes are deleted. Call `renew()`, then recreate
-	// them.
+	// The session has ended, and its ephemeral znodes are deleted. Release what it held, or call
+	// `renew()`.
 	ErrorCode_ERROR_CODE_SESSION_EXPIRED ErrorCode = 10
 	// The node is not the leader, and cannot forward the request. `hint` names the leader, if known.
 	// The SDK tries another node.

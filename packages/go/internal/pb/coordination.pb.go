@@ -435,6 +435,8 @@ type Request struct {
 	// Writes on a stream only: the layout that an update of a counter, a set or a map assumes. The
 	// write fails with STALE if its zone has the other.
 	Layout ValueLayout `protobuf:"varint,103,opt,name=layout,proto3,enum=meridian.v1.ValueLayout" json:"layout,omitempty"`
+	// On a stream only: narrows a Get or a Set of a JSON object or array to one member.
+	Part *Part `protobuf:"bytes,104,opt,name=part,proto3" json:"part,omitempty"`
 	// The operation to execute.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -600,6 +602,13 @@ func (x *Request) GetLayout() ValueLayout {
 		return x.Layout
 	}
 	return ValueLayout_VALUE_LAYOUT_UNSPECIFIED
+}
+
+func (x *Request) GetPart() *Part {
+	if x != nil {
+		return x.Part
+	}
+	return nil
 }
 
 func (x *Request) GetOperation() isRequest_Operation {
@@ -2287,7 +2296,9 @@ type SetData struct {
 	// since its creation.
 	Version int32 `protobuf:"zigzag32,3,opt,name=version,proto3" json:"version,omitempty"`
 	// If `data` is empty, stores null data.
-	IsNull        bool `protobuf:"varint,4,opt,name=is_null,json=isNull,proto3" json:"is_null,omitempty"`
+	IsNull bool `protobuf:"varint,4,opt,name=is_null,json=isNull,proto3" json:"is_null,omitempty"`
+	// If set, only this znode may be changed, and no later one at its path.
+	Created       *Creation `protobuf:"bytes,5,opt,name=created,proto3" json:"created,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2350,6 +2361,13 @@ func (x *SetData) GetIsNull() bool {
 	return false
 }
 
+func (x *SetData) GetCreated() *Creation {
+	if x != nil {
+		return x.Created
+	}
+	return nil
+}
+
 // Deletes a znode that has no children.
 type Delete struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2357,7 +2375,9 @@ type Delete struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Expected version, or -1 to match any. The default of 0 matches only a znode that is unchanged
 	// since its creation.
-	Version       int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	Version int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	// If set, only this znode may be deleted, and no later one at its path.
+	Created       *Creation `protobuf:"bytes,3,opt,name=created,proto3" json:"created,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2406,20 +2426,85 @@ func (x *Delete) GetVersion() int32 {
 	return 0
 }
 
+func (x *Delete) GetCreated() *Creation {
+	if x != nil {
+		return x.Created
+	}
+	return nil
+}
+
+// Tells a znode from all others that have had its path. A write that names another one fails with
+// NO_NODE. Not for eventual zones, and refused in provisional writes.
+type Creation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The znode's `Stat.czxid`.
+	Czxid uint64 `protobuf:"varint,1,opt,name=czxid,proto3" json:"czxid,omitempty"`
+	// The znode's `Stat.ctime_ms`. An index may return after a move or a restore.
+	CtimeMs       uint64 `protobuf:"varint,2,opt,name=ctime_ms,json=ctimeMs,proto3" json:"ctime_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Creation) Reset() {
+	*x = Creation{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Creation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Creation) ProtoMessage() {}
+
+func (x *Creation) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Creation.ProtoReflect.Descriptor instead.
+func (*Creation) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *Creation) GetCzxid() uint64 {
+	if x != nil {
+		return x.Czxid
+	}
+	return 0
+}
+
+func (x *Creation) GetCtimeMs() uint64 {
+	if x != nil {
+		return x.CtimeMs
+	}
+	return 0
+}
+
 // Checks a version as part of a multi.
 type Check struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Expected version, or -1 to check only that the znode exists.
-	Version       int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	Version int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	// If set, only this znode passes, and no later one at its path.
+	Created       *Creation `protobuf:"bytes,3,opt,name=created,proto3" json:"created,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Check) Reset() {
 	*x = Check{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2431,7 +2516,7 @@ func (x *Check) String() string {
 func (*Check) ProtoMessage() {}
 
 func (x *Check) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2529,7 @@ func (x *Check) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Check.ProtoReflect.Descriptor instead.
 func (*Check) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{22}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Check) GetPath() string {
@@ -2461,6 +2546,13 @@ func (x *Check) GetVersion() int32 {
 	return 0
 }
 
+func (x *Check) GetCreated() *Creation {
+	if x != nil {
+		return x.Created
+	}
+	return nil
+}
+
 // Applies several writes atomically, within one cluster.
 type Multi struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2472,7 +2564,7 @@ type Multi struct {
 
 func (x *Multi) Reset() {
 	*x = Multi{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2484,7 +2576,7 @@ func (x *Multi) String() string {
 func (*Multi) ProtoMessage() {}
 
 func (x *Multi) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2497,7 +2589,7 @@ func (x *Multi) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Multi.ProtoReflect.Descriptor instead.
 func (*Multi) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{23}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Multi) GetOperations() []*MultiOperation {
@@ -2531,7 +2623,7 @@ type MultiOperation struct {
 
 func (x *MultiOperation) Reset() {
 	*x = MultiOperation{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2543,7 +2635,7 @@ func (x *MultiOperation) String() string {
 func (*MultiOperation) ProtoMessage() {}
 
 func (x *MultiOperation) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2556,7 +2648,7 @@ func (x *MultiOperation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiOperation.ProtoReflect.Descriptor instead.
 func (*MultiOperation) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{24}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *MultiOperation) GetOperation() isMultiOperation_Operation {
@@ -2659,7 +2751,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2671,7 +2763,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2684,7 +2776,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{25}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Base) GetData() []byte {
@@ -2692,6 +2784,66 @@ func (x *Base) GetData() []byte {
 		return x.Data
 	}
 	return nil
+}
+
+// One field of a map, or one string of a set. Its excerpt is the map or set without the other
+// members, such as `{"a":1}`, or `{}` if there is no such field.
+//
+// A Get may return the excerpt in place of the data, which `Stat.data_length` then exceeds. A Set
+// has the new excerpt as its data, and -2 as its own version, so that it fails with BAD_VERSION
+// unless the node has put the excerpt into the whole.
+type Part struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The field's name, or the string.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// For a Set: the expected version.
+	Version       int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Part) Reset() {
+	*x = Part{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Part) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Part) ProtoMessage() {}
+
+func (x *Part) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Part.ProtoReflect.Descriptor instead.
+func (*Part) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Part) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Part) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
 }
 
 // Reads a znode.
@@ -2708,7 +2860,7 @@ type Get struct {
 
 func (x *Get) Reset() {
 	*x = Get{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2720,7 +2872,7 @@ func (x *Get) String() string {
 func (*Get) ProtoMessage() {}
 
 func (x *Get) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2733,7 +2885,7 @@ func (x *Get) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Get.ProtoReflect.Descriptor instead.
 func (*Get) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{26}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Get) GetPath() string {
@@ -2761,7 +2913,7 @@ type Exists struct {
 
 func (x *Exists) Reset() {
 	*x = Exists{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2773,7 +2925,7 @@ func (x *Exists) String() string {
 func (*Exists) ProtoMessage() {}
 
 func (x *Exists) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2786,7 +2938,7 @@ func (x *Exists) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exists.ProtoReflect.Descriptor instead.
 func (*Exists) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{27}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Exists) GetPath() string {
@@ -2818,14 +2970,16 @@ type Children struct {
 	AtTemplate string `protobuf:"bytes,7,opt,name=at_template,json=atTemplate,proto3" json:"at_template,omitempty"`
 	// Lists only the contenders for the lock or election at `path`, which the caller must be allowed
 	// to read.
-	Queue         *QueueQuery `protobuf:"bytes,8,opt,name=queue,proto3" json:"queue,omitempty"`
+	Queue *QueueQuery `protobuf:"bytes,8,opt,name=queue,proto3" json:"queue,omitempty"`
+	// Lets the list leave out the children that have children, such as a queue's items in work.
+	OnlyLeaves    bool `protobuf:"varint,9,opt,name=only_leaves,json=onlyLeaves,proto3" json:"only_leaves,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Children) Reset() {
 	*x = Children{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2837,7 +2991,7 @@ func (x *Children) String() string {
 func (*Children) ProtoMessage() {}
 
 func (x *Children) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2850,7 +3004,7 @@ func (x *Children) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Children.ProtoReflect.Descriptor instead.
 func (*Children) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Children) GetPath() string {
@@ -2909,6 +3063,13 @@ func (x *Children) GetQueue() *QueueQuery {
 	return nil
 }
 
+func (x *Children) GetOnlyLeaves() bool {
+	if x != nil {
+		return x.OnlyLeaves
+	}
+	return false
+}
+
 // Asks for a contender's place. Without `with_data` and `after`, the list may leave out contenders
 // that do not decide it. Such a list is one page. It has the caller's places and, of each kind of
 // contender, the first, the last, and the one ahead of each place.
@@ -2922,7 +3083,7 @@ type QueueQuery struct {
 
 func (x *QueueQuery) Reset() {
 	*x = QueueQuery{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2934,7 +3095,7 @@ func (x *QueueQuery) String() string {
 func (*QueueQuery) ProtoMessage() {}
 
 func (x *QueueQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2947,7 +3108,7 @@ func (x *QueueQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueQuery.ProtoReflect.Descriptor instead.
 func (*QueueQuery) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *QueueQuery) GetNamePrefix() string {
@@ -2968,7 +3129,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2980,7 +3141,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2993,7 +3154,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Sync) GetPath() string {
@@ -3025,7 +3186,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3037,7 +3198,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3050,7 +3211,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Watch) GetPath() string {
@@ -3106,7 +3267,7 @@ type Unwatch struct {
 
 func (x *Unwatch) Reset() {
 	*x = Unwatch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3118,7 +3279,7 @@ func (x *Unwatch) String() string {
 func (*Unwatch) ProtoMessage() {}
 
 func (x *Unwatch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3131,7 +3292,7 @@ func (x *Unwatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unwatch.ProtoReflect.Descriptor instead.
 func (*Unwatch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Unwatch) GetWatch() uint64 {
@@ -3152,7 +3313,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3164,7 +3325,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3177,7 +3338,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Ping) GetWithBranches() bool {
@@ -3232,7 +3393,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3244,7 +3405,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3257,7 +3418,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Welcome) GetSessionId() uint64 {
@@ -3439,7 +3600,7 @@ type Response struct {
 
 func (x *Response) Reset() {
 	*x = Response{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3451,7 +3612,7 @@ func (x *Response) String() string {
 func (*Response) ProtoMessage() {}
 
 func (x *Response) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3464,7 +3625,7 @@ func (x *Response) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Response.ProtoReflect.Descriptor instead.
 func (*Response) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Response) GetId() uint64 {
@@ -3830,7 +3991,7 @@ type ReadResults struct {
 
 func (x *ReadResults) Reset() {
 	*x = ReadResults{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3842,7 +4003,7 @@ func (x *ReadResults) String() string {
 func (*ReadResults) ProtoMessage() {}
 
 func (x *ReadResults) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3855,7 +4016,7 @@ func (x *ReadResults) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResults.ProtoReflect.Descriptor instead.
 func (*ReadResults) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReadResults) GetParts() []*ReadResult {
@@ -3887,7 +4048,7 @@ type ReadResult struct {
 
 func (x *ReadResult) Reset() {
 	*x = ReadResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3899,7 +4060,7 @@ func (x *ReadResult) String() string {
 func (*ReadResult) ProtoMessage() {}
 
 func (x *ReadResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3912,7 +4073,7 @@ func (x *ReadResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResult.ProtoReflect.Descriptor instead.
 func (*ReadResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ReadResult) GetError() *Error {
@@ -3951,7 +4112,7 @@ type ReceiptList struct {
 
 func (x *ReceiptList) Reset() {
 	*x = ReceiptList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3963,7 +4124,7 @@ func (x *ReceiptList) String() string {
 func (*ReceiptList) ProtoMessage() {}
 
 func (x *ReceiptList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3976,7 +4137,7 @@ func (x *ReceiptList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptList.ProtoReflect.Descriptor instead.
 func (*ReceiptList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ReceiptList) GetReceipts() []*WriteReceipt {
@@ -4021,7 +4182,7 @@ type WriteReceipt struct {
 
 func (x *WriteReceipt) Reset() {
 	*x = WriteReceipt{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4033,7 +4194,7 @@ func (x *WriteReceipt) String() string {
 func (*WriteReceipt) ProtoMessage() {}
 
 func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4046,7 +4207,7 @@ func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteReceipt.ProtoReflect.Descriptor instead.
 func (*WriteReceipt) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *WriteReceipt) GetId() string {
@@ -4107,7 +4268,7 @@ type LossList struct {
 
 func (x *LossList) Reset() {
 	*x = LossList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4119,7 +4280,7 @@ func (x *LossList) String() string {
 func (*LossList) ProtoMessage() {}
 
 func (x *LossList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4132,7 +4293,7 @@ func (x *LossList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LossList.ProtoReflect.Descriptor instead.
 func (*LossList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *LossList) GetLosses() []*LostValue {
@@ -4183,7 +4344,7 @@ type LostValue struct {
 
 func (x *LostValue) Reset() {
 	*x = LostValue{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4195,7 +4356,7 @@ func (x *LostValue) String() string {
 func (*LostValue) ProtoMessage() {}
 
 func (x *LostValue) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4208,7 +4369,7 @@ func (x *LostValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostValue.ProtoReflect.Descriptor instead.
 func (*LostValue) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *LostValue) GetId() string {
@@ -4287,7 +4448,7 @@ type AccessResult struct {
 
 func (x *AccessResult) Reset() {
 	*x = AccessResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4299,7 +4460,7 @@ func (x *AccessResult) String() string {
 func (*AccessResult) ProtoMessage() {}
 
 func (x *AccessResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4312,7 +4473,7 @@ func (x *AccessResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessResult.ProtoReflect.Descriptor instead.
 func (*AccessResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *AccessResult) GetAccess() *AccessList {
@@ -4373,7 +4534,7 @@ type ZoneDigest struct {
 
 func (x *ZoneDigest) Reset() {
 	*x = ZoneDigest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4385,7 +4546,7 @@ func (x *ZoneDigest) String() string {
 func (*ZoneDigest) ProtoMessage() {}
 
 func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4398,7 +4559,7 @@ func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDigest.ProtoReflect.Descriptor instead.
 func (*ZoneDigest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ZoneDigest) GetDigest() string {
@@ -4535,7 +4696,7 @@ type ZoneFit struct {
 
 func (x *ZoneFit) Reset() {
 	*x = ZoneFit{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4547,7 +4708,7 @@ func (x *ZoneFit) String() string {
 func (*ZoneFit) ProtoMessage() {}
 
 func (x *ZoneFit) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4560,7 +4721,7 @@ func (x *ZoneFit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneFit.ProtoReflect.Descriptor instead.
 func (*ZoneFit) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ZoneFit) GetMisfits() []*ZoneMisfit {
@@ -4603,7 +4764,7 @@ type RangeSize struct {
 
 func (x *RangeSize) Reset() {
 	*x = RangeSize{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4615,7 +4776,7 @@ func (x *RangeSize) String() string {
 func (*RangeSize) ProtoMessage() {}
 
 func (x *RangeSize) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4628,7 +4789,7 @@ func (x *RangeSize) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RangeSize.ProtoReflect.Descriptor instead.
 func (*RangeSize) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RangeSize) GetPath() string {
@@ -4677,7 +4838,7 @@ type PathsResult struct {
 
 func (x *PathsResult) Reset() {
 	*x = PathsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4689,7 +4850,7 @@ func (x *PathsResult) String() string {
 func (*PathsResult) ProtoMessage() {}
 
 func (x *PathsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4702,7 +4863,7 @@ func (x *PathsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PathsResult.ProtoReflect.Descriptor instead.
 func (*PathsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *PathsResult) GetPaths() []string {
@@ -4730,7 +4891,7 @@ type CountResult struct {
 
 func (x *CountResult) Reset() {
 	*x = CountResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4742,7 +4903,7 @@ func (x *CountResult) String() string {
 func (*CountResult) ProtoMessage() {}
 
 func (x *CountResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4755,7 +4916,7 @@ func (x *CountResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountResult.ProtoReflect.Descriptor instead.
 func (*CountResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *CountResult) GetCount() uint64 {
@@ -4797,7 +4958,7 @@ type ExistsResult struct {
 
 func (x *ExistsResult) Reset() {
 	*x = ExistsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4809,7 +4970,7 @@ func (x *ExistsResult) String() string {
 func (*ExistsResult) ProtoMessage() {}
 
 func (x *ExistsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4822,7 +4983,7 @@ func (x *ExistsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExistsResult.ProtoReflect.Descriptor instead.
 func (*ExistsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ExistsResult) GetStat() *Stat {
@@ -4851,7 +5012,7 @@ type ChildrenResult struct {
 
 func (x *ChildrenResult) Reset() {
 	*x = ChildrenResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4863,7 +5024,7 @@ func (x *ChildrenResult) String() string {
 func (*ChildrenResult) ProtoMessage() {}
 
 func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4876,7 +5037,7 @@ func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChildrenResult.ProtoReflect.Descriptor instead.
 func (*ChildrenResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ChildrenResult) GetChildren() []*Node {
@@ -4919,7 +5080,7 @@ type MultiResult struct {
 
 func (x *MultiResult) Reset() {
 	*x = MultiResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4931,7 +5092,7 @@ func (x *MultiResult) String() string {
 func (*MultiResult) ProtoMessage() {}
 
 func (x *MultiResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4944,7 +5105,7 @@ func (x *MultiResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiResult.ProtoReflect.Descriptor instead.
 func (*MultiResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *MultiResult) GetParts() []*MultiPart {
@@ -4969,7 +5130,7 @@ type MultiPart struct {
 
 func (x *MultiPart) Reset() {
 	*x = MultiPart{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4981,7 +5142,7 @@ func (x *MultiPart) String() string {
 func (*MultiPart) ProtoMessage() {}
 
 func (x *MultiPart) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4994,7 +5155,7 @@ func (x *MultiPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiPart.ProtoReflect.Descriptor instead.
 func (*MultiPart) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *MultiPart) GetNode() *Node {
@@ -5044,7 +5205,7 @@ type WatchEvents struct {
 
 func (x *WatchEvents) Reset() {
 	*x = WatchEvents{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5056,7 +5217,7 @@ func (x *WatchEvents) String() string {
 func (*WatchEvents) ProtoMessage() {}
 
 func (x *WatchEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5069,7 +5230,7 @@ func (x *WatchEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvents.ProtoReflect.Descriptor instead.
 func (*WatchEvents) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *WatchEvents) GetWatch() uint64 {
@@ -5138,7 +5299,7 @@ type WatchEvent struct {
 
 func (x *WatchEvent) Reset() {
 	*x = WatchEvent{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5150,7 +5311,7 @@ func (x *WatchEvent) String() string {
 func (*WatchEvent) ProtoMessage() {}
 
 func (x *WatchEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5163,7 +5324,7 @@ func (x *WatchEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvent.ProtoReflect.Descriptor instead.
 func (*WatchEvent) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *WatchEvent) GetKind() EventKind {
@@ -5243,7 +5404,7 @@ type CallOptions struct {
 
 func (x *CallOptions) Reset() {
 	*x = CallOptions{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5255,7 +5416,7 @@ func (x *CallOptions) String() string {
 func (*CallOptions) ProtoMessage() {}
 
 func (x *CallOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5268,7 +5429,7 @@ func (x *CallOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOptions.ProtoReflect.Descriptor instead.
 func (*CallOptions) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *CallOptions) GetConsistency() Consistency {
@@ -5333,7 +5494,7 @@ type ExecuteRequest struct {
 
 func (x *ExecuteRequest) Reset() {
 	*x = ExecuteRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5345,7 +5506,7 @@ func (x *ExecuteRequest) String() string {
 func (*ExecuteRequest) ProtoMessage() {}
 
 func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5358,7 +5519,7 @@ func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteRequest.ProtoReflect.Descriptor instead.
 func (*ExecuteRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ExecuteRequest) GetRequest() *Request {
@@ -5391,7 +5552,7 @@ type ExecuteResponse struct {
 
 func (x *ExecuteResponse) Reset() {
 	*x = ExecuteResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5403,7 +5564,7 @@ func (x *ExecuteResponse) String() string {
 func (*ExecuteResponse) ProtoMessage() {}
 
 func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5416,7 +5577,7 @@ func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteResponse.ProtoReflect.Descriptor instead.
 func (*ExecuteResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ExecuteResponse) GetResponse() *Response {
@@ -5454,7 +5615,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5466,7 +5627,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5479,7 +5640,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *WatchRequest) GetWatch() *Watch {
@@ -5512,7 +5673,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5524,7 +5685,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5537,7 +5698,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *WatchResponse) GetEvents() *WatchEvents {
@@ -5585,7 +5746,7 @@ type MoveZone struct {
 
 func (x *MoveZone) Reset() {
 	*x = MoveZone{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5597,7 +5758,7 @@ func (x *MoveZone) String() string {
 func (*MoveZone) ProtoMessage() {}
 
 func (x *MoveZone) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5610,7 +5771,7 @@ func (x *MoveZone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveZone.ProtoReflect.Descriptor instead.
 func (*MoveZone) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *MoveZone) GetPrefix() string {
@@ -5676,7 +5837,7 @@ type ChangeRegion struct {
 
 func (x *ChangeRegion) Reset() {
 	*x = ChangeRegion{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5688,7 +5849,7 @@ func (x *ChangeRegion) String() string {
 func (*ChangeRegion) ProtoMessage() {}
 
 func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5701,7 +5862,7 @@ func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRegion.ProtoReflect.Descriptor instead.
 func (*ChangeRegion) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ChangeRegion) GetRegion() string {
@@ -5762,7 +5923,7 @@ type PlatformResult struct {
 
 func (x *PlatformResult) Reset() {
 	*x = PlatformResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5774,7 +5935,7 @@ func (x *PlatformResult) String() string {
 func (*PlatformResult) ProtoMessage() {}
 
 func (x *PlatformResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5787,7 +5948,7 @@ func (x *PlatformResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlatformResult.ProtoReflect.Descriptor instead.
 func (*PlatformResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *PlatformResult) GetFailure() *Error {
@@ -5820,7 +5981,7 @@ type ReadRate struct {
 
 func (x *ReadRate) Reset() {
 	*x = ReadRate{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5832,7 +5993,7 @@ func (x *ReadRate) String() string {
 func (*ReadRate) ProtoMessage() {}
 
 func (x *ReadRate) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5845,7 +6006,7 @@ func (x *ReadRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRate.ProtoReflect.Descriptor instead.
 func (*ReadRate) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
 }
 
 // A znode that a zone table requires, and that has neither a value nor a session.
@@ -5865,7 +6026,7 @@ type UsedRoot struct {
 
 func (x *UsedRoot) Reset() {
 	*x = UsedRoot{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5877,7 +6038,7 @@ func (x *UsedRoot) String() string {
 func (*UsedRoot) ProtoMessage() {}
 
 func (x *UsedRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5890,7 +6051,7 @@ func (x *UsedRoot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedRoot.ProtoReflect.Descriptor instead.
 func (*UsedRoot) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *UsedRoot) GetPath() string {
@@ -5932,7 +6093,7 @@ type LeaseZones struct {
 
 func (x *LeaseZones) Reset() {
 	*x = LeaseZones{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5944,7 +6105,7 @@ func (x *LeaseZones) String() string {
 func (*LeaseZones) ProtoMessage() {}
 
 func (x *LeaseZones) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5957,7 +6118,7 @@ func (x *LeaseZones) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseZones.ProtoReflect.Descriptor instead.
 func (*LeaseZones) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *LeaseZones) GetRegion() string {
@@ -5978,7 +6139,7 @@ type ZoneLeases struct {
 
 func (x *ZoneLeases) Reset() {
 	*x = ZoneLeases{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5990,7 +6151,7 @@ func (x *ZoneLeases) String() string {
 func (*ZoneLeases) ProtoMessage() {}
 
 func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6003,7 +6164,7 @@ func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLeases.ProtoReflect.Descriptor instead.
 func (*ZoneLeases) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{65}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ZoneLeases) GetLeases() []*ZoneLease {
@@ -6028,7 +6189,7 @@ type ZoneLease struct {
 
 func (x *ZoneLease) Reset() {
 	*x = ZoneLease{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6040,7 +6201,7 @@ func (x *ZoneLease) String() string {
 func (*ZoneLease) ProtoMessage() {}
 
 func (x *ZoneLease) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6053,7 +6214,7 @@ func (x *ZoneLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLease.ProtoReflect.Descriptor instead.
 func (*ZoneLease) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{66}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ZoneLease) GetPrefix() string {
@@ -6081,7 +6242,7 @@ var File_meridian_v1_coordination_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
-	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xe8\x10\n" +
+	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\x8f\x11\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x1f\n" +
@@ -6098,7 +6259,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"then_watch\x18Z \x01(\v2\x12.meridian.v1.WatchR\tthenWatch\x12%\n" +
 	"\x0eaccepts_mirror\x18c \x01(\bR\racceptsMirror\x126\n" +
 	"\bidentity\x18e \x01(\v2\x1a.meridian.v1.WriteIdentityR\bidentity\x120\n" +
-	"\x06layout\x18g \x01(\x0e2\x18.meridian.v1.ValueLayoutR\x06layout\x12-\n" +
+	"\x06layout\x18g \x01(\x0e2\x18.meridian.v1.ValueLayoutR\x06layout\x12%\n" +
+	"\x04part\x18h \x01(\v2\x11.meridian.v1.PartR\x04part\x12-\n" +
 	"\x06create\x18\n" +
 	" \x01(\v2\x13.meridian.v1.CreateH\x00R\x06create\x12(\n" +
 	"\x03set\x18\v \x01(\v2\x14.meridian.v1.SetDataH\x00R\x03set\x12-\n" +
@@ -6220,18 +6382,24 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\vDescendants\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\n" +
-	"with_bound\x18\x02 \x01(\bR\twithBound\"d\n" +
+	"with_bound\x18\x02 \x01(\bR\twithBound\"\x95\x01\n" +
 	"\aSetData\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x11R\aversion\x12\x17\n" +
-	"\ais_null\x18\x04 \x01(\bR\x06isNull\"6\n" +
+	"\ais_null\x18\x04 \x01(\bR\x06isNull\x12/\n" +
+	"\acreated\x18\x05 \x01(\v2\x15.meridian.v1.CreationR\acreated\"g\n" +
 	"\x06Delete\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x18\n" +
-	"\aversion\x18\x02 \x01(\x11R\aversion\"5\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\x12/\n" +
+	"\acreated\x18\x03 \x01(\v2\x15.meridian.v1.CreationR\acreated\";\n" +
+	"\bCreation\x12\x14\n" +
+	"\x05czxid\x18\x01 \x01(\x04R\x05czxid\x12\x19\n" +
+	"\bctime_ms\x18\x02 \x01(\x04R\actimeMs\"f\n" +
 	"\x05Check\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x18\n" +
-	"\aversion\x18\x02 \x01(\x11R\aversion\"D\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\x12/\n" +
+	"\acreated\x18\x03 \x01(\v2\x15.meridian.v1.CreationR\acreated\"D\n" +
 	"\x05Multi\x12;\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2\x1b.meridian.v1.MultiOperationR\n" +
@@ -6246,13 +6414,16 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04base\x18\x06 \x01(\v2\x11.meridian.v1.BaseR\x04baseB\v\n" +
 	"\toperation\"\x1a\n" +
 	"\x04Base\x12\x12\n" +
-	"\x04data\x18\x01 \x01(\fR\x04data\"8\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\"4\n" +
+	"\x04Part\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\"8\n" +
 	"\x03Get\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\n" +
 	"with_state\x18< \x01(\bR\twithState\"\x1c\n" +
 	"\x06Exists\x12\x12\n" +
-	"\x04path\x18\x01 \x01(\tR\x04path\"\xf1\x01\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\"\x92\x02\n" +
 	"\bChildren\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\n" +
@@ -6263,7 +6434,9 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\bis_whole\x18\x06 \x01(\bR\aisWhole\x12\x1f\n" +
 	"\vat_template\x18\a \x01(\tR\n" +
 	"atTemplate\x12-\n" +
-	"\x05queue\x18\b \x01(\v2\x17.meridian.v1.QueueQueryR\x05queue\"-\n" +
+	"\x05queue\x18\b \x01(\v2\x17.meridian.v1.QueueQueryR\x05queue\x12\x1f\n" +
+	"\vonly_leaves\x18\t \x01(\bR\n" +
+	"onlyLeaves\"-\n" +
 	"\n" +
 	"QueueQuery\x12\x1f\n" +
 	"\vname_prefix\x18\x01 \x01(\tR\n" +
@@ -6563,7 +6736,7 @@ func file_meridian_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_meridian_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
+var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 69)
 var file_meridian_v1_coordination_proto_goTypes = []any{
 	(SessionStep)(0),        // 0: meridian.v1.SessionStep
 	(CreateMode)(0),         // 1: meridian.v1.CreateMode
@@ -6593,191 +6766,197 @@ var file_meridian_v1_coordination_proto_goTypes = []any{
 	(*Descendants)(nil),     // 25: meridian.v1.Descendants
 	(*SetData)(nil),         // 26: meridian.v1.SetData
 	(*Delete)(nil),          // 27: meridian.v1.Delete
-	(*Check)(nil),           // 28: meridian.v1.Check
-	(*Multi)(nil),           // 29: meridian.v1.Multi
-	(*MultiOperation)(nil),  // 30: meridian.v1.MultiOperation
-	(*Base)(nil),            // 31: meridian.v1.Base
-	(*Get)(nil),             // 32: meridian.v1.Get
-	(*Exists)(nil),          // 33: meridian.v1.Exists
-	(*Children)(nil),        // 34: meridian.v1.Children
-	(*QueueQuery)(nil),      // 35: meridian.v1.QueueQuery
-	(*Sync)(nil),            // 36: meridian.v1.Sync
-	(*Watch)(nil),           // 37: meridian.v1.Watch
-	(*Unwatch)(nil),         // 38: meridian.v1.Unwatch
-	(*Ping)(nil),            // 39: meridian.v1.Ping
-	(*Welcome)(nil),         // 40: meridian.v1.Welcome
-	(*Response)(nil),        // 41: meridian.v1.Response
-	(*ReadResults)(nil),     // 42: meridian.v1.ReadResults
-	(*ReadResult)(nil),      // 43: meridian.v1.ReadResult
-	(*ReceiptList)(nil),     // 44: meridian.v1.ReceiptList
-	(*WriteReceipt)(nil),    // 45: meridian.v1.WriteReceipt
-	(*LossList)(nil),        // 46: meridian.v1.LossList
-	(*LostValue)(nil),       // 47: meridian.v1.LostValue
-	(*AccessResult)(nil),    // 48: meridian.v1.AccessResult
-	(*ZoneDigest)(nil),      // 49: meridian.v1.ZoneDigest
-	(*ZoneFit)(nil),         // 50: meridian.v1.ZoneFit
-	(*RangeSize)(nil),       // 51: meridian.v1.RangeSize
-	(*PathsResult)(nil),     // 52: meridian.v1.PathsResult
-	(*CountResult)(nil),     // 53: meridian.v1.CountResult
-	(*ExistsResult)(nil),    // 54: meridian.v1.ExistsResult
-	(*ChildrenResult)(nil),  // 55: meridian.v1.ChildrenResult
-	(*MultiResult)(nil),     // 56: meridian.v1.MultiResult
-	(*MultiPart)(nil),       // 57: meridian.v1.MultiPart
-	(*WatchEvents)(nil),     // 58: meridian.v1.WatchEvents
-	(*WatchEvent)(nil),      // 59: meridian.v1.WatchEvent
-	(*CallOptions)(nil),     // 60: meridian.v1.CallOptions
-	(*ExecuteRequest)(nil),  // 61: meridian.v1.ExecuteRequest
-	(*ExecuteResponse)(nil), // 62: meridian.v1.ExecuteResponse
-	(*WatchRequest)(nil),    // 63: meridian.v1.WatchRequest
-	(*WatchResponse)(nil),   // 64: meridian.v1.WatchResponse
-	(*MoveZone)(nil),        // 65: meridian.v1.MoveZone
-	(*ChangeRegion)(nil),    // 66: meridian.v1.ChangeRegion
-	(*PlatformResult)(nil),  // 67: meridian.v1.PlatformResult
-	(*ReadRate)(nil),        // 68: meridian.v1.ReadRate
-	(*UsedRoot)(nil),        // 69: meridian.v1.UsedRoot
-	(*LeaseZones)(nil),      // 70: meridian.v1.LeaseZones
-	(*ZoneLeases)(nil),      // 71: meridian.v1.ZoneLeases
-	(*ZoneLease)(nil),       // 72: meridian.v1.ZoneLease
-	(Consistency)(0),        // 73: meridian.v1.Consistency
-	(*Position)(nil),        // 74: meridian.v1.Position
-	(ValueLayout)(0),        // 75: meridian.v1.ValueLayout
-	(*AccessList)(nil),      // 76: meridian.v1.AccessList
-	(Tier)(0),               // 77: meridian.v1.Tier
-	(*Jump)(nil),            // 78: meridian.v1.Jump
-	(*Error)(nil),           // 79: meridian.v1.Error
-	(*Node)(nil),            // 80: meridian.v1.Node
-	(*Stat)(nil),            // 81: meridian.v1.Stat
-	(*ZoneMisfit)(nil),      // 82: meridian.v1.ZoneMisfit
-	(ErrorCode)(0),          // 83: meridian.v1.ErrorCode
-	(*RegionMember)(nil),    // 84: meridian.v1.RegionMember
-	(*GroupVoter)(nil),      // 85: meridian.v1.GroupVoter
-	(*ZoneMove)(nil),        // 86: meridian.v1.ZoneMove
-	(*RegionChange)(nil),    // 87: meridian.v1.RegionChange
+	(*Creation)(nil),        // 28: meridian.v1.Creation
+	(*Check)(nil),           // 29: meridian.v1.Check
+	(*Multi)(nil),           // 30: meridian.v1.Multi
+	(*MultiOperation)(nil),  // 31: meridian.v1.MultiOperation
+	(*Base)(nil),            // 32: meridian.v1.Base
+	(*Part)(nil),            // 33: meridian.v1.Part
+	(*Get)(nil),             // 34: meridian.v1.Get
+	(*Exists)(nil),          // 35: meridian.v1.Exists
+	(*Children)(nil),        // 36: meridian.v1.Children
+	(*QueueQuery)(nil),      // 37: meridian.v1.QueueQuery
+	(*Sync)(nil),            // 38: meridian.v1.Sync
+	(*Watch)(nil),           // 39: meridian.v1.Watch
+	(*Unwatch)(nil),         // 40: meridian.v1.Unwatch
+	(*Ping)(nil),            // 41: meridian.v1.Ping
+	(*Welcome)(nil),         // 42: meridian.v1.Welcome
+	(*Response)(nil),        // 43: meridian.v1.Response
+	(*ReadResults)(nil),     // 44: meridian.v1.ReadResults
+	(*ReadResult)(nil),      // 45: meridian.v1.ReadResult
+	(*ReceiptList)(nil),     // 46: meridian.v1.ReceiptList
+	(*WriteReceipt)(nil),    // 47: meridian.v1.WriteReceipt
+	(*LossList)(nil),        // 48: meridian.v1.LossList
+	(*LostValue)(nil),       // 49: meridian.v1.LostValue
+	(*AccessResult)(nil),    // 50: meridian.v1.AccessResult
+	(*ZoneDigest)(nil),      // 51: meridian.v1.ZoneDigest
+	(*ZoneFit)(nil),         // 52: meridian.v1.ZoneFit
+	(*RangeSize)(nil),       // 53: meridian.v1.RangeSize
+	(*PathsResult)(nil),     // 54: meridian.v1.PathsResult
+	(*CountResult)(nil),     // 55: meridian.v1.CountResult
+	(*ExistsResult)(nil),    // 56: meridian.v1.ExistsResult
+	(*ChildrenResult)(nil),  // 57: meridian.v1.ChildrenResult
+	(*MultiResult)(nil),     // 58: meridian.v1.MultiResult
+	(*MultiPart)(nil),       // 59: meridian.v1.MultiPart
+	(*WatchEvents)(nil),     // 60: meridian.v1.WatchEvents
+	(*WatchEvent)(nil),      // 61: meridian.v1.WatchEvent
+	(*CallOptions)(nil),     // 62: meridian.v1.CallOptions
+	(*ExecuteRequest)(nil),  // 63: meridian.v1.ExecuteRequest
+	(*ExecuteResponse)(nil), // 64: meridian.v1.ExecuteResponse
+	(*WatchRequest)(nil),    // 65: meridian.v1.WatchRequest
+	(*WatchResponse)(nil),   // 66: meridian.v1.WatchResponse
+	(*MoveZone)(nil),        // 67: meridian.v1.MoveZone
+	(*ChangeRegion)(nil),    // 68: meridian.v1.ChangeRegion
+	(*PlatformResult)(nil),  // 69: meridian.v1.PlatformResult
+	(*ReadRate)(nil),        // 70: meridian.v1.ReadRate
+	(*UsedRoot)(nil),        // 71: meridian.v1.UsedRoot
+	(*LeaseZones)(nil),      // 72: meridian.v1.LeaseZones
+	(*ZoneLeases)(nil),      // 73: meridian.v1.ZoneLeases
+	(*ZoneLease)(nil),       // 74: meridian.v1.ZoneLease
+	(Consistency)(0),        // 75: meridian.v1.Consistency
+	(*Position)(nil),        // 76: meridian.v1.Position
+	(ValueLayout)(0),        // 77: meridian.v1.ValueLayout
+	(*AccessList)(nil),      // 78: meridian.v1.AccessList
+	(Tier)(0),               // 79: meridian.v1.Tier
+	(*Jump)(nil),            // 80: meridian.v1.Jump
+	(*Error)(nil),           // 81: meridian.v1.Error
+	(*Node)(nil),            // 82: meridian.v1.Node
+	(*Stat)(nil),            // 83: meridian.v1.Stat
+	(*ZoneMisfit)(nil),      // 84: meridian.v1.ZoneMisfit
+	(ErrorCode)(0),          // 85: meridian.v1.ErrorCode
+	(*RegionMember)(nil),    // 86: meridian.v1.RegionMember
+	(*GroupVoter)(nil),      // 87: meridian.v1.GroupVoter
+	(*ZoneMove)(nil),        // 88: meridian.v1.ZoneMove
+	(*RegionChange)(nil),    // 89: meridian.v1.RegionChange
 }
 var file_meridian_v1_coordination_proto_depIdxs = []int32{
-	73,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
-	74,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
-	37,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
+	75,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
+	76,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
+	39,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
 	7,   // 3: meridian.v1.Request.identity:type_name -> meridian.v1.WriteIdentity
-	75,  // 4: meridian.v1.Request.layout:type_name -> meridian.v1.ValueLayout
-	21,  // 5: meridian.v1.Request.create:type_name -> meridian.v1.Create
-	26,  // 6: meridian.v1.Request.set:type_name -> meridian.v1.SetData
-	27,  // 7: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
-	29,  // 8: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
-	32,  // 9: meridian.v1.Request.get:type_name -> meridian.v1.Get
-	33,  // 10: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
-	34,  // 11: meridian.v1.Request.children:type_name -> meridian.v1.Children
-	36,  // 12: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
-	37,  // 13: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
-	38,  // 14: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
-	39,  // 15: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
-	20,  // 16: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
-	19,  // 17: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
-	22,  // 18: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
-	23,  // 19: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
-	24,  // 20: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
-	25,  // 21: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
-	18,  // 22: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
-	17,  // 23: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
-	15,  // 24: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
-	11,  // 25: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
-	13,  // 26: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
-	65,  // 27: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
-	66,  // 28: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
-	68,  // 29: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
-	8,   // 30: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
-	9,   // 31: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
-	10,  // 32: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
-	70,  // 33: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
-	7,   // 34: meridian.v1.Request.claim_write:type_name -> meridian.v1.WriteIdentity
-	74,  // 35: meridian.v1.WriteIdentity.after:type_name -> meridian.v1.Position
-	0,   // 36: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
-	12,  // 37: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
-	16,  // 38: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
-	16,  // 39: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
-	1,   // 40: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
-	76,  // 41: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
-	76,  // 42: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
-	30,  // 43: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
-	28,  // 44: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
-	21,  // 45: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
-	26,  // 46: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
-	27,  // 47: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
-	31,  // 48: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
-	35,  // 49: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
-	2,   // 50: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
-	74,  // 51: meridian.v1.Watch.from:type_name -> meridian.v1.Position
-	3,   // 52: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
-	77,  // 53: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
-	14,  // 54: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
-	78,  // 55: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
-	79,  // 56: meridian.v1.Response.error:type_name -> meridian.v1.Error
-	74,  // 57: meridian.v1.Response.positions:type_name -> meridian.v1.Position
-	73,  // 58: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
-	80,  // 59: meridian.v1.Response.node:type_name -> meridian.v1.Node
-	54,  // 60: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
-	55,  // 61: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
-	56,  // 62: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
-	46,  // 63: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
-	44,  // 64: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
-	48,  // 65: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
-	52,  // 66: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
-	53,  // 67: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
-	49,  // 68: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
-	50,  // 69: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
-	42,  // 70: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
-	14,  // 71: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
-	67,  // 72: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
-	71,  // 73: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
-	43,  // 74: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
-	79,  // 75: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
-	80,  // 76: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
-	55,  // 77: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
-	45,  // 78: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
-	47,  // 79: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
-	76,  // 80: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
-	81,  // 81: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
-	82,  // 82: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
-	51,  // 83: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
-	69,  // 84: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
-	81,  // 85: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
-	80,  // 86: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
-	81,  // 87: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
-	57,  // 88: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
-	80,  // 89: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
-	83,  // 90: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
-	4,   // 91: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
-	59,  // 92: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
-	74,  // 93: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
-	79,  // 94: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
-	5,   // 95: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
-	81,  // 96: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
-	74,  // 97: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
-	73,  // 98: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
-	74,  // 99: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
-	6,   // 100: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
-	60,  // 101: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
-	41,  // 102: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
-	40,  // 103: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
-	37,  // 104: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
-	60,  // 105: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
-	58,  // 106: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
-	84,  // 107: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
-	85,  // 108: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
-	79,  // 109: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
-	86,  // 110: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
-	87,  // 111: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
-	81,  // 112: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
-	72,  // 113: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
-	61,  // 114: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
-	63,  // 115: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
-	62,  // 116: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
-	64,  // 117: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
-	116, // [116:118] is the sub-list for method output_type
-	114, // [114:116] is the sub-list for method input_type
-	114, // [114:114] is the sub-list for extension type_name
-	114, // [114:114] is the sub-list for extension extendee
-	0,   // [0:114] is the sub-list for field type_name
+	77,  // 4: meridian.v1.Request.layout:type_name -> meridian.v1.ValueLayout
+	33,  // 5: meridian.v1.Request.part:type_name -> meridian.v1.Part
+	21,  // 6: meridian.v1.Request.create:type_name -> meridian.v1.Create
+	26,  // 7: meridian.v1.Request.set:type_name -> meridian.v1.SetData
+	27,  // 8: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
+	30,  // 9: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
+	34,  // 10: meridian.v1.Request.get:type_name -> meridian.v1.Get
+	35,  // 11: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
+	36,  // 12: meridian.v1.Request.children:type_name -> meridian.v1.Children
+	38,  // 13: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
+	39,  // 14: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
+	40,  // 15: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
+	41,  // 16: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
+	20,  // 17: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
+	19,  // 18: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
+	22,  // 19: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
+	23,  // 20: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
+	24,  // 21: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
+	25,  // 22: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
+	18,  // 23: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
+	17,  // 24: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
+	15,  // 25: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
+	11,  // 26: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
+	13,  // 27: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
+	67,  // 28: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
+	68,  // 29: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
+	70,  // 30: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
+	8,   // 31: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
+	9,   // 32: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
+	10,  // 33: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
+	72,  // 34: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
+	7,   // 35: meridian.v1.Request.claim_write:type_name -> meridian.v1.WriteIdentity
+	76,  // 36: meridian.v1.WriteIdentity.after:type_name -> meridian.v1.Position
+	0,   // 37: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
+	12,  // 38: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
+	16,  // 39: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
+	16,  // 40: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
+	1,   // 41: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
+	78,  // 42: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
+	78,  // 43: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
+	28,  // 44: meridian.v1.SetData.created:type_name -> meridian.v1.Creation
+	28,  // 45: meridian.v1.Delete.created:type_name -> meridian.v1.Creation
+	28,  // 46: meridian.v1.Check.created:type_name -> meridian.v1.Creation
+	31,  // 47: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
+	29,  // 48: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
+	21,  // 49: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
+	26,  // 50: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
+	27,  // 51: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
+	32,  // 52: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
+	37,  // 53: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
+	2,   // 54: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
+	76,  // 55: meridian.v1.Watch.from:type_name -> meridian.v1.Position
+	3,   // 56: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
+	79,  // 57: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
+	14,  // 58: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
+	80,  // 59: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
+	81,  // 60: meridian.v1.Response.error:type_name -> meridian.v1.Error
+	76,  // 61: meridian.v1.Response.positions:type_name -> meridian.v1.Position
+	75,  // 62: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
+	82,  // 63: meridian.v1.Response.node:type_name -> meridian.v1.Node
+	56,  // 64: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
+	57,  // 65: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
+	58,  // 66: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
+	48,  // 67: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
+	46,  // 68: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
+	50,  // 69: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
+	54,  // 70: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
+	55,  // 71: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
+	51,  // 72: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
+	52,  // 73: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
+	44,  // 74: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
+	14,  // 75: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
+	69,  // 76: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
+	73,  // 77: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
+	45,  // 78: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
+	81,  // 79: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
+	82,  // 80: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
+	57,  // 81: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
+	47,  // 82: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
+	49,  // 83: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
+	78,  // 84: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
+	83,  // 85: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
+	84,  // 86: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
+	53,  // 87: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
+	71,  // 88: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
+	83,  // 89: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
+	82,  // 90: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
+	83,  // 91: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
+	59,  // 92: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
+	82,  // 93: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
+	85,  // 94: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
+	4,   // 95: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
+	61,  // 96: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
+	76,  // 97: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
+	81,  // 98: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
+	5,   // 99: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
+	83,  // 100: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
+	76,  // 101: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
+	75,  // 102: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
+	76,  // 103: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
+	6,   // 104: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
+	62,  // 105: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
+	43,  // 106: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
+	42,  // 107: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
+	39,  // 108: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
+	62,  // 109: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
+	60,  // 110: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
+	86,  // 111: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
+	87,  // 112: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
+	81,  // 113: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
+	88,  // 114: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
+	89,  // 115: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
+	83,  // 116: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
+	74,  // 117: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
+	63,  // 118: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
+	65,  // 119: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
+	64,  // 120: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
+	66,  // 121: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
+	120, // [120:122] is the sub-list for method output_type
+	118, // [118:120] is the sub-list for method input_type
+	118, // [118:118] is the sub-list for extension type_name
+	118, // [118:118] is the sub-list for extension extendee
+	0,   // [0:118] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_coordination_proto_init() }
@@ -6818,13 +6997,13 @@ func file_meridian_v1_coordination_proto_init() {
 		(*Request_LeaseZones)(nil),
 		(*Request_ClaimWrite)(nil),
 	}
-	file_meridian_v1_coordination_proto_msgTypes[24].OneofWrappers = []any{
+	file_meridian_v1_coordination_proto_msgTypes[25].OneofWrappers = []any{
 		(*MultiOperation_Check)(nil),
 		(*MultiOperation_Create)(nil),
 		(*MultiOperation_Set)(nil),
 		(*MultiOperation_Delete)(nil),
 	}
-	file_meridian_v1_coordination_proto_msgTypes[35].OneofWrappers = []any{
+	file_meridian_v1_coordination_proto_msgTypes[37].OneofWrappers = []any{
 		(*Response_Node)(nil),
 		(*Response_Exists)(nil),
 		(*Response_Children)(nil),
@@ -6847,7 +7026,7 @@ func file_meridian_v1_coordination_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_coordination_proto_rawDesc), len(file_meridian_v1_coordination_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   67,
+			NumMessages:   69,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -332,8 +332,9 @@ function provisionalMultiOf({ operations }: IMulti): Operation | undefined {
 }
 
 function setOf(set: ISetData): Extract<NodeOperation, { kind: "set" }> {
-  const { path, data, isNull, version } = set;
-  return { kind: "set", path, data: isNull ? dataOf(set) : data, version };
+  const { path, data, isNull, version, created } = set;
+  const usual = { kind: "set", path, data: isNull ? dataOf(set) : data, version } as const;
+  return created === undefined ? usual : { ...usual, created };
 }
 
 function createOf(create: ICreate): Extract<NodeOperation, { kind: "create" }> | undefined {

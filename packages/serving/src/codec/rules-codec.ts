@@ -3,6 +3,7 @@ import {
   type EntryRules,
   exceedsFirstBounds,
   hasIpv6Address,
+  meetsRecipeRules,
   type NodeOperation,
   type Operation,
   writesZones,
@@ -19,6 +20,7 @@ type Marks = Pick<
   | "guardsAncestors"
   | "dropsInSteps"
   | "hidesRecords"
+  | "hasRecipeRules"
 >;
 
 /**
@@ -34,10 +36,11 @@ export function marksOf(command: Command): Marks | undefined {
   const guardsAncestors = !command.hasUnguardedAncestors && makesAncestors(operation);
   const dropsInSteps = writesZones(operation);
   const hidesRecords = command.hidesRecords === true;
+  const hasRecipeRules = !command.lacksRecipeRules && meetsRecipeRules(operation);
   const isMarked = large || tracksParents || parsesIpv6 || boundsSums || guardsAncestors;
-  return isMarked || dropsInSteps || hidesRecords
-    ? { large, tracksParents, parsesIpv6, boundsSums, guardsAncestors, dropsInSteps, hidesRecords }
-    : undefined;
+  if (!isMarked && !dropsInSteps && !hidesRecords && !hasRecipeRules) return undefined;
+  const earlier = { large, tracksParents, parsesIpv6, boundsSums, guardsAncestors, dropsInSteps };
+  return { ...earlier, hidesRecords, hasRecipeRules };
 }
 
 /** The flags that a stored entry's marks amount to, or undefined if it has none. */
@@ -50,11 +53,16 @@ export function rulesOf(entry: ICommand, operation: Operation): EntryRules | und
     rules = { ...rules, hasUnguardedAncestors: true };
   if (!entry.tracksParents && operation.kind === "provisional")
     rules = { ...rules, hasMirroredParents: true };
-  if (entry.dropsInSteps) rules = { ...rules, dropsInSteps: true };
-  if (entry.copiesCounters) rules = { ...rules, copiesCounters: true };
-  if (entry.parsesIpv6) rules = { ...rules, parsesIpv6: true };
-  if (entry.hidesRecords) rules = { ...rules, hidesRecords: true };
-  return rules;
+  if (!entry.hasRecipeRules && meetsRecipeRules(operation))
+    rules = { ...rules, lacksRecipeRules: true };
+  return withLaterRules(entry, rules);
+}
+
+/** Adds the flags that have the names of their marks. */
+function withLaterRules(entry: ICommand, rules: EntryRules | undefined): EntryRules | undefined {
+  const { dropsInSteps, copiesCounters, parsesIpv6, hidesRecords } = entry;
+  if (!dropsInSteps && !copiesCounters && !parsesIpv6 && !hidesRecords) return rules;
+  return { ...rules, dropsInSteps, copiesCounters, parsesIpv6, hidesRecords };
 }
 
 /** Whether an operation applies a difference to a counter or a set. Only a multi can. */

@@ -121,7 +121,7 @@ function readPage(
   request: IChildren,
   source: NameSource,
 ): Encodable<IResponse> {
-  const { path } = request;
+  const { path, onlyLeaves } = request;
   const stat = tree.stat(path);
   if (stat === undefined) return noNode(path);
   const rules = rulesBelow(tree, reader, path);
@@ -134,7 +134,7 @@ function readPage(
   let more = true;
   // An empty page would look like the end of the list, so continue with the next page.
   while (more && children.length === 0) {
-    const page = source.children(path, { after, limit }) ?? { names: [], more: false };
+    const page = source.children(path, { after, limit, onlyLeaves }) ?? { names: [], more: false };
     if (page.more && page.names.length === 0) return tooManyHidden;
     for (const name of page.names) {
       if (bytes > childrenBytesMax) break;
@@ -159,10 +159,10 @@ function limitOf({ limit }: IChildren): number {
 function isWholeUnion(
   tree: Tree,
   source: NameSource,
-  { after }: IChildren,
+  { after, onlyLeaves }: IChildren,
   more: boolean,
 ): boolean {
-  return source !== tree && after === "" && !more;
+  return source !== tree && after === "" && !more && !onlyLeaves;
 }
 
 /** Tells which children a page has, unless it has all. No rules hide a part of a queue. */

@@ -1,3 +1,4 @@
+import { excerptOf } from "@meridian/merge";
 import {
   batchesOf,
   isNullDataMark,
@@ -54,11 +55,19 @@ export function read(
   source: NameSource = tree,
 ): Encodable<IResponse> {
   try {
-    return readAny(tree, reader, request, source);
+    const response = readAny(tree, reader, request, source);
+    return request.part === undefined ? response : narrowed(response, request.part.name);
   } catch (error) {
     if (!(error instanceof UnreadableValueError)) throw error;
     return { error: encodeRefusal({ code: "CORRUPT", message: error.message }) };
   }
+}
+
+/** Replaces the data of a Get by an excerpt. A state is merged with others, and so stays whole. */
+function narrowed(response: Encodable<IResponse>, name: string): Encodable<IResponse> {
+  const { node, state } = response;
+  const data = state === undefined && node?.data !== undefined && excerptOf(node.data, name);
+  return data ? { ...response, node: { ...node, data } } : response;
 }
 
 function readAny(

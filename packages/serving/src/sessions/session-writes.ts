@@ -25,6 +25,7 @@ import { withoutDenial } from "../writes/provisional-denial.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
+import { wholeWrite } from "../writes/whole-write.ts";
 import { meetsRecords } from "./move-records.ts";
 import { MovedWrites } from "./moved-writes.ts";
 import type { SessionOrder } from "./session-order.ts";
@@ -169,7 +170,7 @@ export class SessionWrites {
   /** Checks a write and submits it. */
   write(call: MeridianCall): void {
     const { request, caller } = call;
-    const operation = isOutline(request) ? tooManyParts : operationOf(request);
+    const operation = this.#operationOf(request);
     const refusal = this.#refuse(call, operation);
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.
@@ -199,11 +200,20 @@ export class SessionWrites {
       identity: request.identity,
       layout: layouts[request.layout],
       hidesRecords: operation.kind !== "set" && this.#hidesRecords(operation),
+      lacksRecipeRules: this.#node.writes.lacksRecipeRules,
       operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
     const ordinal = this.#order.begin();
     if (this.#gate.concerns(command)) this.#offer(call, command, ordinal, isNew);
     else this.#submit(call, command, ordinal);
+  }
+
+  #operationOf(request: IRequest): Operation | undefined {
+    if (isOutline(request)) return tooManyParts;
+    // A write that must wait for an earlier one is refused anyway, and so costs no copy.
+    if (request.part === undefined || request.sequence > this.#refusedFrom)
+      return operationOf(request);
+    return operationOf(wholeWrite(this.#node.member.tree, request));
   }
 
   #hidesRecords(operation: Operation): boolean {

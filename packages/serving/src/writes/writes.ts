@@ -98,6 +98,11 @@ export class Writes {
     this.#random = random;
   }
 
+  /** See `Command.lacksRecipeRules`. It holds until the cluster's upgrade is finalized. */
+  get lacksRecipeRules(): boolean {
+    return this.#member.lacking?.has("recipe-rules") === true;
+  }
+
   /** The wall time for this node's commands, in whole Unix milliseconds. */
   wallMs(): number {
     return Math.floor(this.#clock.wallMs());
@@ -406,6 +411,7 @@ export class Writes {
       owner,
       request,
       layout,
+      lacksRecipeRules: this.lacksRecipeRules,
       operation,
     };
   }

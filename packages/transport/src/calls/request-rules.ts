@@ -16,7 +16,8 @@ type Qualifier =
   | "thenWatch"
   | "acceptsMirror"
   | "identity"
-  | "layout";
+  | "layout"
+  | "part";
 
 /** The name of an operation in `Request`. */
 export type RequestKind = Exclude<keyof IRequest, Qualifier>;

@@ -43,4 +43,6 @@ export interface EntryRules {
    * takes records along if they are the znode's only children. New entries that need it have it.
    */
   readonly hidesRecords?: boolean;
+  /** A `created` is ignored, and quotas refuse claims; see `meetsRecipeRules`. */
+  readonly lacksRecipeRules?: boolean;
 }

@@ -1,4 +1,5 @@
 import { joinPath, nameOf } from "@meridian/zones";
+import type { LeafIndex } from "../recipes/leaf-index.ts";
 import type { Znode } from "./znode.ts";
 
 /** Selects a page of children. */
@@ -6,6 +7,8 @@ export interface ChildrenPage {
   /** Lists only the names after this one, which need not exist. */
   readonly after?: string;
   readonly limit?: number;
+  /** Whether to leave out the children that have children. */
+  readonly onlyLeaves?: boolean;
 }
 
 /** A page of child names, and whether more follow. */
@@ -15,11 +18,12 @@ export interface NamesPage {
 }
 
 /** Returns one page of a node's child names. */
-export function pageOfNames(node: Znode, page: ChildrenPage): NamesPage {
+export function pageOfNames(node: Znode, page: ChildrenPage, leaves: LeafIndex): NamesPage {
   const { after = "", limit = Infinity } = page;
   const names: string[] = [];
   const from = after === "" ? undefined : joinPath(node.path, after);
-  const atEnd = node.children?.visit(from, (child) => {
+  const children = page.onlyLeaves === true ? leaves.below(node) : node.children;
+  const atEnd = children?.visit(from, (child) => {
     if (child.path === from) return true;
     if (names.length >= limit) return false;
     names.push(nameOf(child.path));

@@ -175,7 +175,7 @@ export class ContentView {
   /** Returns one page of a node's child names, in code unit order. */
   children(path: string, page: ChildrenPage = {}): NamesPage | undefined {
     const node = this.#state.nodes.get(path);
-    return node && pageOfNames(node, page);
+    return node && pageOfNames(node, page, this.#state.nodes.leaves);
   }
 
   /** Returns a point-in-time list of a node's child names, readable while the tree changes. */

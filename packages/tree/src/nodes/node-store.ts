@@ -7,7 +7,7 @@ import { FreshData } from "./fresh-data.ts";
 import type { Hash } from "./hash.ts";
 import { invariant } from "../invariant.ts";
 import { KeyOrder } from "../keys/key-order.ts";
-import { LockQueues } from "../locks/lock-queues.ts";
+import { LockQueues } from "../recipes/lock-queues.ts";
 import { type FrozenSum, NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
 import type { NodeTally } from "./node-tally.ts";
@@ -27,6 +27,7 @@ import {
 import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import { switchMark, VersionedRoots } from "../values/versioned-roots.ts";
+import { LeafIndex } from "../recipes/leaf-index.ts";
 import { ViewTable } from "./view-table.ts";
 import { heapOfRegister, lightBytesMax, weightOf } from "./weight.ts";
 import { nothing, type Znode } from "./znode.ts";
@@ -54,6 +55,7 @@ export class NodeStore {
   /** Orders children by their etcd keys. */
   readonly keyOrder: KeyOrder = new KeyOrder();
   readonly queues: LockQueues = new LockQueues(this);
+  readonly leaves: LeafIndex = new LeafIndex();
   /** The store for replaced values. */
   readonly versioned: VersionedRoots = new VersionedRoots();
   /** The roots that have a `switchMark`. It is blank by birth, as no caller's node is. */
@@ -237,6 +239,7 @@ export class NodeStore {
     if (isSwitchMark(node)) this.switching.delete(parent.path);
     node.parent = undefined;
     parent.children?.remove(node);
+    if (this.leaves.isUsed) this.leaves.removed(node, parent);
     if (parent.children !== undefined) this.keyOrder.remove(parent.children, node);
     if (parent.numChildren === 0) parent.children = undefined;
   }
@@ -454,6 +457,7 @@ export class NodeStore {
       if (isSwitchMark(node)) this.switching.add(parent.path);
       parent.children ??= new SortedNodes<Znode>();
       parent.children.add(node);
+      if (this.leaves.isUsed) this.leaves.added(node, parent);
       this.keyOrder.add(parent.children, node);
       if (this.queues.bytes) this.queues.note(node);
     }

@@ -26,6 +26,7 @@ import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
 import { invariant } from "../invariant.ts";
 import { recordAt, refusalFor } from "../records/records.ts";
+import { isClaim, refuseSuccessor } from "../recipes/recipe-rules.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
 import { storesPath } from "../stores/store-table.ts";
@@ -67,6 +68,7 @@ type Issuer = Pick<
   | "hasUnguardedAncestors"
   | "parsesIpv6"
   | "hidesRecords"
+  | "lacksRecipeRules"
 >;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */
@@ -142,7 +144,7 @@ function refuseOwnership(state: State, path: string, ownership: Ownership): Fail
   return isOwn && !isUncovered(ownership) ? undefined : refuseForeign(state, path, ownership);
 }
 
-/** Returns a refusal if the access control list or the expected version rules out the write. */
+/** Returns a refusal if the access control list or a condition rules out the write. */
 function refuseChange(
   issuer: Issuer,
   operation: Exclude<NodeOperation, { kind: "create" }> | AccessOperation,
@@ -152,6 +154,7 @@ function refuseChange(
   const guarded = kind === "delete" ? node.parent : node;
   return (
     (guarded?.acl && refuseIssuer(issuer, guarded, neededPermission[kind])) ??
+    ("created" in operation ? refuseSuccessor(issuer, operation, node) : undefined) ??
     (version === -1 ? undefined : refuseVersion(operation, node))
   );
 }
@@ -285,8 +288,20 @@ function create(
   if (mode.startsWith("ephemeral")) node.owner = owner;
   node.acl = operation.acl;
   startNumbers(node, operation);
-  const add = issuer.hidesRecords === true ? insertRecord : insert;
+  const add = insertionOf(state, issuer, operation);
   return add(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
+}
+
+function insertionOf({ nodes }: State, issuer: Issuer, operation: Create): typeof insert {
+  if (issuer.hidesRecords === true) return insertRecord;
+  const isSpared = !nodes.quotas.isEmpty && issuer.lacksRecipeRules !== true && isClaim(operation);
+  return isSpared ? insertClaim : insert;
+}
+
+function insertClaim(state: State, draft: Draft, parent: Znode, node: Znode): Failure | undefined {
+  const refusal = refusePlace(state, parent, node);
+  if (refusal === undefined) draft.create(node);
+  return refusal;
 }
 
 /** Adds a migration's record as a blank node, which its parent does not count, and then sets it. */
@@ -341,6 +356,14 @@ function insert(
 }
 
 function refuseInsert(state: State, parent: Znode, node: Znode): Failure | undefined {
+  const { quotas } = state.nodes;
+  return (
+    refusePlace(state, parent, node) ??
+    (quotas.isEmpty ? undefined : quotas.refuseNode(node.path, parent, node.dataLength))
+  );
+}
+
+function refusePlace(state: State, parent: Znode, node: Znode): Failure | undefined {
   if (state.nodes.get(node.path) !== undefined) {
     return { code: "NODE_EXISTS", message: `${quote(node.path)} already exists` };
   }
@@ -352,8 +375,7 @@ function refuseInsert(state: State, parent: Znode, node: Znode): Failure | undef
     const message = `the sequence counter of ${quote(parent.path)} is exhausted`;
     return { code: "TOO_LARGE", message };
   }
-  const { quotas } = state.nodes;
-  return quotas.isEmpty ? undefined : quotas.refuseNode(node.path, parent, node.dataLength);
+  return undefined;
 }
 
 /** Finds the parent of a path. If `parents` is set, creates it and its missing ancestors. */

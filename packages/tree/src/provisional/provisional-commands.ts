@@ -6,6 +6,7 @@ import { type Failure, failed } from "../failure.ts";
 import { finishHash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
 import { failedAt } from "../nodes/node-commands.ts";
 import { neededPermission, noVersionStart, refuseIssuer } from "../nodes/node-writer.ts";
+import { namesCreation } from "../recipes/recipe-rules.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
@@ -262,8 +263,8 @@ function refuse(draft: Draft, issuer: Command, operation: NodeOperation): Failur
   // client.
   const refusal =
     refuseZone(state, path) ??
-    (state.rules && refuseWrite(state.rules, issuer, operation, state.nodes.get(path))) ??
-    refuseByList(state, issuer, operation);
+    refuseAccess(state, issuer, operation) ??
+    refuseGuard(issuer, operation);
   if (refusal !== undefined) return refusal;
   if (!state.provisional.hasRoom) {
     const message =
@@ -287,6 +288,16 @@ function refuse(draft: Draft, issuer: Command, operation: NodeOperation): Failur
   return refuseData(draft, path, operation.data);
 }
 
+function refuseAccess(
+  state: State,
+  issuer: Command,
+  operation: NodeOperation,
+): Failure | undefined {
+  const { rules, nodes } = state;
+  const byRules = rules && refuseWrite(rules, issuer, operation, nodes.get(operation.path));
+  return byRules ?? refuseByList(state, issuer, operation);
+}
+
 /**
  * Returns a refusal if the write is denied by the node's access control list or, for a create or
  * delete, by its parent's.
@@ -300,6 +311,13 @@ function refuseByList(
   let guard = isOfParent ? parentOf(path) : path;
   while (isOfParent && guard !== "/" && nodes.get(guard) === undefined) guard = parentOf(guard);
   return refuseIssuer(issuer, nodes.get(guard), neededPermission[kind]);
+}
+
+/** The owner may have given the path to another node, which a settlement could not tell. */
+function refuseGuard({ lacksRecipeRules }: Command, operation: NodeOperation): Failure | undefined {
+  if (lacksRecipeRules === true || !namesCreation(operation)) return undefined;
+  const message = `only its home can tell whether ${quote(operation.path)} is still the same node`;
+  return { code: "UNSUPPORTED", message };
 }
 
 function refuseZone(state: State, path: string): Failure | undefined {

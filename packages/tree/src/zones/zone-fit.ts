@@ -169,7 +169,7 @@ export function nodesAt(
 ): Znode[] {
   const place = `${prefix}/`.indexOf(`/${regionTemplate}/`);
   const parent = place === -1 ? undefined : nodes.get(prefix.slice(0, place) || "/");
-  const names = parent ? pageOfNames(parent, { limit }).names : [];
+  const names = parent ? pageOfNames(parent, { limit }, nodes.leaves).names : [];
   const paths = expandPrefix(prefix, [...new Set([...regions, ...names])]);
   return paths.flatMap((path) => nodes.get(path) ?? []);
 }

@@ -53,6 +53,7 @@ export interface CommandOptions extends Pick<Command, "owner" | "request" | "ide
   readonly hasMirroredParents?: boolean;
   readonly dropsInSteps?: boolean;
   readonly hasUnboundedSums?: boolean;
+  readonly lacksRecipeRules?: boolean;
 }
 
 export interface CreateOptions extends CommandOptions {
@@ -100,6 +101,7 @@ export class Cluster {
       hasMirroredParents: options.hasMirroredParents === true,
       dropsInSteps: options.dropsInSteps === true,
       hasUnboundedSums: options.hasUnboundedSums === true,
+      lacksRecipeRules: options.lacksRecipeRules === true,
     };
     const { owner, request, identity } = options;
     const named = { owner, request, ...(identity && { identity }) };

@@ -87,8 +87,8 @@ export const ErrorCode = {
    */
   QUOTA_EXCEEDED: 9,
   /**
-   * The session has ended, and its ephemeral znodes are deleted. Call `renew()`, then recreate
-   * them.
+   * The session has ended, and its ephemeral znodes are deleted. Release what it held, or call
+   * `renew()`.
    */
   SESSION_EXPIRED: 10,
   /**

@@ -525,6 +525,8 @@ export interface IRequest {
    * write fails with STALE if its zone has the other.
    */
   readonly layout: number;
+  /** On a stream only: narrows a Get or a Set of a JSON object or array to one member. */
+  readonly part: IPart | undefined;
   /** Creates a znode. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a znode. */
@@ -651,6 +653,11 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
   }
   if (m.layout !== undefined && m.layout !== 0) {
     w.uint32(824, m.layout);
+  }
+  if (m.part !== undefined) {
+    const start = w.begin(834);
+    writePart(m.part, w);
+    w.end(start);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -821,6 +828,7 @@ export function readRequest(r: Reader): IRequest {
   let acceptsMirrorValue = false;
   let identityValue: IWriteIdentity | undefined;
   let layoutValue = 0;
+  let partValue: IPart | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -865,6 +873,9 @@ export function readRequest(r: Reader): IRequest {
         break;
       case 824:
         layoutValue = r.uint32();
+        break;
+      case 834:
+        partValue = readNested(r, readPart);
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -1006,6 +1017,7 @@ export function readRequest(r: Reader): IRequest {
       acceptsMirror: acceptsMirrorValue,
       identity: identityValue,
       layout: layoutValue,
+      part: partValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -1033,6 +1045,7 @@ export function readRequest(r: Reader): IRequest {
     acceptsMirror: acceptsMirrorValue,
     identity: identityValue,
     layout: layoutValue,
+    part: partValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -2010,6 +2023,8 @@ export interface ISetData {
   readonly version: number;
   /** If `data` is empty, stores null data. */
   readonly isNull: boolean;
+  /** If set, only this znode may be changed, and no later one at its path. */
+  readonly created: ICreation | undefined;
 }
 /** Codec of SetData. */
 export const SetData: Codec<ISetData> = codec("SetData", writeSetData, readSetData);
@@ -2027,6 +2042,11 @@ export function writeSetData(m: Encodable<ISetData>, w: Writer): void {
   if (m.isNull !== undefined && m.isNull !== false) {
     w.bool(32, m.isNull);
   }
+  if (m.created !== undefined) {
+    const start = w.begin(42);
+    writeCreation(m.created, w);
+    w.end(start);
+  }
 }
 
 export function readSetData(r: Reader): ISetData {
@@ -2034,6 +2054,7 @@ export function readSetData(r: Reader): ISetData {
   let dataValue: Uint8Array = EMPTY;
   let versionValue = 0;
   let isNullValue = false;
+  let createdValue: ICreation | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2049,11 +2070,20 @@ export function readSetData(r: Reader): ISetData {
       case 32:
         isNullValue = r.uint32() !== 0;
         break;
+      case 42:
+        createdValue = readNested(r, readCreation);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, data: dataValue, version: versionValue, isNull: isNullValue };
+  return {
+    path: pathValue,
+    data: dataValue,
+    version: versionValue,
+    isNull: isNullValue,
+    created: createdValue,
+  };
 }
 
 /** Deletes a znode that has no children. */
@@ -2065,6 +2095,8 @@ export interface IDelete {
    * since its creation.
    */
   readonly version: number;
+  /** If set, only this znode may be deleted, and no later one at its path. */
+  readonly created: ICreation | undefined;
 }
 /** Codec of Delete. */
 export const Delete: Codec<IDelete> = codec("Delete", writeDelete, readDelete);
@@ -2076,11 +2108,17 @@ export function writeDelete(m: Encodable<IDelete>, w: Writer): void {
   if (m.version !== undefined && m.version !== 0) {
     w.sint32(16, m.version);
   }
+  if (m.created !== undefined) {
+    const start = w.begin(26);
+    writeCreation(m.created, w);
+    w.end(start);
+  }
 }
 
 export function readDelete(r: Reader): IDelete {
   let pathValue = "";
   let versionValue = 0;
+  let createdValue: ICreation | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2090,11 +2128,55 @@ export function readDelete(r: Reader): IDelete {
       case 16:
         versionValue = r.sint32();
         break;
+      case 26:
+        createdValue = readNested(r, readCreation);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, version: versionValue };
+  return { path: pathValue, version: versionValue, created: createdValue };
+}
+
+/**
+ * Tells a znode from all others that have had its path. A write that names another one fails with
+ * NO_NODE. Not for eventual zones, and refused in provisional writes.
+ */
+export interface ICreation {
+  /** The znode's `Stat.czxid`. */
+  readonly czxid: number;
+  /** The znode's `Stat.ctime_ms`. An index may return after a move or a restore. */
+  readonly ctimeMs: number;
+}
+/** Codec of Creation. */
+export const Creation: Codec<ICreation> = codec("Creation", writeCreation, readCreation);
+
+export function writeCreation(m: Encodable<ICreation>, w: Writer): void {
+  if (m.czxid !== undefined && m.czxid !== 0) {
+    w.uint64(8, m.czxid);
+  }
+  if (m.ctimeMs !== undefined && m.ctimeMs !== 0) {
+    w.uint64(16, m.ctimeMs);
+  }
+}
+
+export function readCreation(r: Reader): ICreation {
+  let czxidValue = 0;
+  let ctimeMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        czxidValue = readUint64(r);
+        break;
+      case 16:
+        ctimeMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { czxid: czxidValue, ctimeMs: ctimeMsValue };
 }
 
 /** Checks a version as part of a multi. */
@@ -2103,6 +2185,8 @@ export interface ICheck {
   readonly path: string;
   /** Expected version, or -1 to check only that the znode exists. */
   readonly version: number;
+  /** If set, only this znode passes, and no later one at its path. */
+  readonly created: ICreation | undefined;
 }
 /** Codec of Check. */
 export const Check: Codec<ICheck> = codec("Check", writeCheck, readCheck);
@@ -2114,11 +2198,17 @@ export function writeCheck(m: Encodable<ICheck>, w: Writer): void {
   if (m.version !== undefined && m.version !== 0) {
     w.sint32(16, m.version);
   }
+  if (m.created !== undefined) {
+    const start = w.begin(26);
+    writeCreation(m.created, w);
+    w.end(start);
+  }
 }
 
 export function readCheck(r: Reader): ICheck {
   let pathValue = "";
   let versionValue = 0;
+  let createdValue: ICreation | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2128,11 +2218,14 @@ export function readCheck(r: Reader): ICheck {
       case 16:
         versionValue = r.sint32();
         break;
+      case 26:
+        createdValue = readNested(r, readCreation);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, version: versionValue };
+  return { path: pathValue, version: versionValue, created: createdValue };
 }
 
 /** Applies several writes atomically, within one cluster. */
@@ -2299,6 +2392,51 @@ export function readBase(r: Reader): IBase {
   return { data: dataValue };
 }
 
+/**
+ * One field of a map, or one string of a set. Its excerpt is the map or set without the other
+ * members, such as `{"a":1}`, or `{}` if there is no such field.
+ *
+ * A Get may return the excerpt in place of the data, which `Stat.data_length` then exceeds. A Set
+ * has the new excerpt as its data, and -2 as its own version, so that it fails with BAD_VERSION
+ * unless the node has put the excerpt into the whole.
+ */
+export interface IPart {
+  /** The field's name, or the string. */
+  readonly name: string;
+  /** For a Set: the expected version. */
+  readonly version: number;
+}
+/** Codec of Part. */
+export const Part: Codec<IPart> = codec("Part", writePart, readPart);
+
+export function writePart(m: Encodable<IPart>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.version !== undefined && m.version !== 0) {
+    w.sint32(16, m.version);
+  }
+}
+
+export function readPart(r: Reader): IPart {
+  let nameValue = "";
+  let versionValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 16:
+        versionValue = r.sint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { name: nameValue, version: versionValue };
+}
+
 /** Reads a znode. */
 export interface IGet {
   /** Absolute path. */
@@ -2397,6 +2535,8 @@ export interface IChildren {
    * to read.
    */
   readonly queue: IQueueQuery | undefined;
+  /** Lets the list leave out the children that have children, such as a queue's items in work. */
+  readonly onlyLeaves: boolean;
 }
 /** Codec of Children. */
 export const Children: Codec<IChildren> = codec("Children", writeChildren, readChildren);
@@ -2428,6 +2568,9 @@ export function writeChildren(m: Encodable<IChildren>, w: Writer): void {
     writeQueueQuery(m.queue, w);
     w.end(start);
   }
+  if (m.onlyLeaves !== undefined && m.onlyLeaves !== false) {
+    w.bool(72, m.onlyLeaves);
+  }
 }
 
 export function readChildren(r: Reader): IChildren {
@@ -2439,6 +2582,7 @@ export function readChildren(r: Reader): IChildren {
   let isWholeValue = false;
   let atTemplateValue = "";
   let queueValue: IQueueQuery | undefined;
+  let onlyLeavesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2466,6 +2610,9 @@ export function readChildren(r: Reader): IChildren {
       case 66:
         queueValue = readNested(r, readQueueQuery);
         break;
+      case 72:
+        onlyLeavesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2479,6 +2626,7 @@ export function readChildren(r: Reader): IChildren {
     isWhole: isWholeValue,
     atTemplate: atTemplateValue,
     queue: queueValue,
+    onlyLeaves: onlyLeavesValue,
   };
 }
 

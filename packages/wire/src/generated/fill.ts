@@ -37,6 +37,7 @@ import type {
   IRelayedResponse,
   IWatch,
   IWriteIdentity,
+  IPart,
   ICreate,
   ISetData,
   IDelete,
@@ -79,6 +80,7 @@ import type {
   IRegionChange,
   IZoneLease,
   IRelayedCaller,
+  ICreation,
   IMultiOperation,
   IQueueQuery,
   IKeptSession,
@@ -225,6 +227,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     acceptsMirror: m.acceptsMirror ?? false,
     identity: m.identity && fillWriteIdentity(m.identity),
     layout: m.layout === undefined ? 0 : integerWithin(m.layout, 0, 0xffff_ffff),
+    part: m.part && fillPart(m.part),
     create: m.create && fillCreate(m.create),
     set: m.set && fillSetData(m.set),
     delete: m.delete && fillDelete(m.delete),
@@ -500,6 +503,13 @@ function fillWriteIdentity(m: Encodable<IWriteIdentity>): IWriteIdentity {
   return { id: m.id ?? "", region: m.region ?? "", after: m.after && fillPosition(m.after) };
 }
 
+function fillPart(m: Encodable<IPart>): IPart {
+  return {
+    name: m.name ?? "",
+    version: m.version === undefined ? 0 : integerWithin(m.version, -0x8000_0000, 0x7fff_ffff),
+  };
+}
+
 function fillCreate(m: Encodable<ICreate>): ICreate {
   return {
     path: m.path ?? "",
@@ -521,6 +531,7 @@ function fillSetData(m: Encodable<ISetData>): ISetData {
     data: m.data?.length ? m.data : EMPTY,
     version: m.version === undefined ? 0 : integerWithin(m.version, -0x8000_0000, 0x7fff_ffff),
     isNull: m.isNull ?? false,
+    created: m.created && fillCreation(m.created),
   };
 }
 
@@ -528,6 +539,7 @@ function fillDelete(m: Encodable<IDelete>): IDelete {
   return {
     path: m.path ?? "",
     version: m.version === undefined ? 0 : integerWithin(m.version, -0x8000_0000, 0x7fff_ffff),
+    created: m.created && fillCreation(m.created),
   };
 }
 
@@ -553,6 +565,7 @@ function fillChildren(m: Encodable<IChildren>): IChildren {
     isWhole: m.isWhole ?? false,
     atTemplate: m.atTemplate ?? "",
     queue: m.queue && fillQueueQuery(m.queue),
+    onlyLeaves: m.onlyLeaves ?? false,
   };
 }
 
@@ -830,6 +843,13 @@ function fillRelayedCaller(m: Encodable<IRelayedCaller>): IRelayedCaller {
   };
 }
 
+function fillCreation(m: Encodable<ICreation>): ICreation {
+  return {
+    czxid: m.czxid === undefined ? 0 : integerWithin(m.czxid, 0, Infinity),
+    ctimeMs: m.ctimeMs === undefined ? 0 : integerWithin(m.ctimeMs, 0, Infinity),
+  };
+}
+
 function fillMultiOperation(m: Encodable<IMultiOperation>): IMultiOperation {
   return {
     check: m.check && fillCheck(m.check),
@@ -925,6 +945,7 @@ function fillCheck(m: Encodable<ICheck>): ICheck {
   return {
     path: m.path ?? "",
     version: m.version === undefined ? 0 : integerWithin(m.version, -0x8000_0000, 0x7fff_ffff),
+    created: m.created && fillCreation(m.created),
   };
 }
 

@@ -345,6 +345,11 @@ export interface ICommand {
    * takes a znode's records along. Needs the ability `safe-defaults`.
    */
   readonly hidesRecords: boolean;
+  /**
+   * A `Creation` is a condition, and no quota refuses the claim of a queue's item. Needs the ability
+   * `recipe-rules`.
+   */
+  readonly hasRecipeRules: boolean;
   /** The write has no effect if its zone has another layout. */
   readonly layout: number;
   /** Creates a node. */
@@ -471,6 +476,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.hidesRecords !== undefined && m.hidesRecords !== false) {
     w.bool(1360, m.hidesRecords);
+  }
+  if (m.hasRecipeRules !== undefined && m.hasRecipeRules !== false) {
+    w.bool(1368, m.hasRecipeRules);
   }
   if (m.layout !== undefined && m.layout !== 0) {
     w.uint32(1224, m.layout);
@@ -639,6 +647,7 @@ export function readCommand(r: Reader): ICommand {
   let copiesCountersValue = false;
   let guardsAncestorsValue = false;
   let hidesRecordsValue = false;
+  let hasRecipeRulesValue = false;
   let layoutValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -699,6 +708,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 1360:
         hidesRecordsValue = r.uint32() !== 0;
+        break;
+      case 1368:
+        hasRecipeRulesValue = r.uint32() !== 0;
         break;
       case 1224:
         layoutValue = r.uint32();
@@ -840,6 +852,7 @@ export function readCommand(r: Reader): ICommand {
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
       hidesRecords: hidesRecordsValue,
+      hasRecipeRules: hasRecipeRulesValue,
       layout: layoutValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
@@ -864,6 +877,7 @@ export function readCommand(r: Reader): ICommand {
       copiesCounters: copiesCountersValue,
       guardsAncestors: guardsAncestorsValue,
       hidesRecords: hidesRecordsValue,
+      hasRecipeRules: hasRecipeRulesValue,
       layout: layoutValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
@@ -901,6 +915,7 @@ export function readCommand(r: Reader): ICommand {
     copiesCounters: copiesCountersValue,
     guardsAncestors: guardsAncestorsValue,
     hidesRecords: hidesRecordsValue,
+    hasRecipeRules: hasRecipeRulesValue,
     layout: layoutValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,

@@ -1,3 +1,4 @@
+import { type Creation, isCreation } from "../../operations/creation.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
@@ -80,13 +81,13 @@ export class Barrier extends Recipe {
     this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    let czxid: number | undefined;
+    let raised: Creation | undefined;
     await untilDone(this.context, signal, async () => {
       for (;;) {
         const reading = { consistency: "strict", signal } as const;
         const { stat } = await this.client.exists(this.path, reading);
-        czxid ??= stat?.czxid;
-        if (stat === undefined || stat.czxid !== czxid) return;
+        raised ??= stat;
+        if (raised === undefined || !isCreation(stat, raised)) return;
         await untilChanged(this.client, this.path, signal, stat);
       }
     });

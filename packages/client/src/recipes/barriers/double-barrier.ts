@@ -1,7 +1,7 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
 import { closed } from "../../connection/request-error.ts";
-import { keptBytes } from "../../operations/draft.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Child } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -12,7 +12,7 @@ import type { HeldNode } from "../locks/held-node.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { untilDone } from "../waiting/retry.ts";
+import { throughLosses, untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 const countMax = 1_000;
@@ -54,26 +54,46 @@ export class DoubleBarrier extends Recipe {
   }
 
   /**
-   * Waits until `count` clients have arrived. On error, this client is no longer counted.
-   * @throws {MeridianError} UNSUPPORTED in an eventual zone; SESSION_EXPIRED when the session ended
-   * during the wait; DEADLINE after `deadlineMs`; the signal's abort reason.
+   * Waits until `count` clients have arrived. A client that loses its place arrives again. On
+   * error, this client is no longer counted.
+   * @throws {MeridianError} UNSUPPORTED in an eventual zone; SESSION_EXPIRED when the place was
+   * lost and its round has begun; DEADLINE after `deadlineMs`; the signal's abort reason.
    */
   async enter(options: ContendOptions = {}): Promise<Visit> {
     checkOptions(options, optionNames.contend);
     this.require("double-barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    const comer = new Contender(this.context, "double-barrier", this.path);
-    const own = await comer.enter(keptBytes(options.data ?? ""), signal);
+    const data = dataBytes(options.data ?? "");
+    let former: HeldNode | undefined;
+    const outcome = await throughLosses(this.context, signal, async () => {
+      // The others may have counted this client, and no further round may ever come.
+      if (former !== undefined && (await this.#hasAdmitted(former, signal))) return former.gone();
+      former = await new Contender(this.context, "double-barrier", this.path).enter(data, signal);
+      return await this.#visit(former, signal);
+    });
+    if (outcome instanceof Visit) return outcome;
+    throw outcome;
+  }
+
+  async #visit(own: HeldNode, signal: AbortSignal): Promise<Visit> {
     const stop = AbortSignal.any([signal, own.lost]);
+    own.watchOver();
     try {
       const upTo = await untilDone(this.context, stop, () => this.#untilOpen(own, stop));
       if (!own.isAlive) throw own.gone();
       return new Visit(this.context, own, upTo);
     } catch (error) {
       void own.remove();
-      throw error;
+      throw error === own.lost.reason && hasCode(error, "NO_NODE") ? own.gone() : error;
     }
+  }
+
+  /** Whether the barrier in which a place was lost has opened for its number. */
+  async #hasAdmitted(place: HeldNode, signal: AbortSignal): Promise<boolean> {
+    const { stat } = await this.client.exists(this.path, { consistency: "strict", signal });
+    if (stat === undefined || stat.ctimeMs > place.created.ctimeMs) return false;
+    return (await this.#opened(signal)).upTo >= arrivalNumber(place.path);
   }
 
   /**
@@ -95,6 +115,8 @@ export class DoubleBarrier extends Recipe {
       if (done === true) throw closed();
       upTo = openedUpTo(value.text);
     }
+    // If the barrier was deleted meanwhile, the number is that of another one.
+    if (!(await own.isThere(signal))) throw own.gone();
     return upTo;
   }
 
@@ -167,7 +189,7 @@ export class Visit {
     this.#upTo = upTo;
     this.path = own.path;
     this.lost = own.lost;
-    own.watchOver();
+    own.hold();
   }
 
   /**

@@ -1,5 +1,7 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { kindOf, layoutOf, type Use } from "@meridian/zones";
+import { type Creation, isCreation } from "../../operations/creation.ts";
+import type { Stat } from "../../operations/receipt.ts";
 import type { Done } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import { Withdrawal } from "../../routing/submission.ts";
@@ -8,7 +10,7 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { refuseSpread } from "../shared-values/stored-layout.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
+import { conditionOn, findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { mayBeProvisional, refusalOf, requireUse } from "../waiting/zone-use.ts";
 import { CounterState } from "./counter-state.ts";
 
@@ -41,17 +43,16 @@ interface Place {
 interface Base {
   readonly place: Place;
   readonly state: CounterState;
-  /** The node's version, or -1 if it does not exist. */
-  readonly version: number;
-  /** Distinguishes the node from an earlier one at the same path. 0 if it does not exist. */
-  readonly czxid: number;
+  /** Undefined if the node does not exist. */
+  readonly stat: Stat | undefined;
 }
 
 /** A write attempt, which either produced this version or had no effect. */
 interface Attempt {
   readonly place: Place;
   readonly version: number;
-  readonly czxid: number;
+  /** The node that it has changed, unless it has created one. */
+  readonly created: Creation | undefined;
   readonly outcomes: Outcomes;
 }
 
@@ -225,7 +226,7 @@ export class CounterWriter {
     const { value, outcomes } = walk(batch.requests, base);
     // Skip an update only if the value is known to be current, never based on a stale one.
     if (value === undefined) return isKnown ? undefined : outcomes;
-    attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
+    attempts.push({ place, version: versionAfter(base), created: base.stat, outcomes });
     const signal = beginAttempts(batch.requests, isInDoubt, this.#obstacle);
     const how = { signal, atHomeOnly: !isEither, origins: [] };
     return carriedBy(await this.#write(base, value, operation, how), outcomes);
@@ -249,7 +250,7 @@ export class CounterWriter {
   /** Returns the results of an earlier attempt if that attempt turns out to have succeeded. */
   #settled(
     attempts: readonly Attempt[],
-    { state, czxid }: Base,
+    { state, stat }: Base,
     operation: number,
   ): Outcomes | "untellable" | undefined {
     const [first] = attempts;
@@ -257,7 +258,7 @@ export class CounterWriter {
     // The zone has got the policy `counter` since, and its nodes have no marks.
     if (this.#isPlain) return "untellable";
     // If the node was recreated, there is no way to tell whether the attempt was counted.
-    if (attempts.some((each) => each.czxid !== 0 && each.czxid !== czxid)) return "untellable";
+    if (attempts.some(({ created }) => created && !isCreation(stat, created))) return "untellable";
     const fate = state.fateOf(this.#writer, operation, first.version - 1);
     if (fate === "not done") return undefined;
     return attempts.find(({ version }) => version === fate)?.outcomes ?? "untellable";
@@ -273,12 +274,11 @@ export class CounterWriter {
     const node = await (either === undefined
       ? findOwnNode(context, path, ownHistoryOf(pinned))
       : findBase(context, path, { isContended: either.isContended, mayBeOlder: true }));
-    if (node === undefined) return { place, state: new CounterState(0), version: -1, czxid: 0 };
+    if (node === undefined) return { place, state: new CounterState(0), stat: undefined };
     // A comparison that fails writes nothing, so the servers could not refuse it.
     if (path === this.#path && pinned === undefined && either === undefined)
       await refuseSpread(context, { type: "counter", path }, node, { consistency: "strict" });
-    const { version, czxid } = node.stat;
-    return { place, state: CounterState.decode(path, node.text), version, czxid };
+    return { place, state: CounterState.decode(path, node.text), stat: node.stat };
   }
 
   async #write(
@@ -287,19 +287,24 @@ export class CounterWriter {
     operation: number,
     given: OperationOptions & Pinned,
   ): Promise<Done> {
-    const { client } = this.#renewing.context;
-    const { place, state, version } = base;
-    const next = state.after(value, this.#writer, operation, version + 1);
+    const { context } = this.#renewing;
+    const { client } = context;
+    const { place, state, stat } = base;
+    const next = state.after(value, this.#writer, operation, versionAfter(base));
     const text = this.#isPlain ? String(value) : next.encode();
     const layout = place.path === this.#path ? "whole" : "spread";
     const how = { ...given, pinned: place.pinned, layout } as const;
     const written =
-      version === -1
+      stat === undefined
         ? await client.create(place.path, text, { ...how, parents: true })
-        : await client.set(place.path, text, { ...how, version });
-    this.#base = { place, state: next, version: written.stat.version, czxid: written.stat.czxid };
+        : await client.set(place.path, text, { ...how, ...conditionOn(context, place.path, stat) });
+    this.#base = { place, state: next, stat: written.stat };
     return written;
   }
+}
+
+function versionAfter({ stat }: Base): number {
+  return stat === undefined ? 0 : stat.version + 1;
 }
 
 function isOpen({ pending }: Request): boolean {

@@ -22,9 +22,6 @@ export class ServiceRegistration implements AsyncDisposable {
   readonly #healthTtlMs: number | undefined;
   #instance: ServiceInstance;
   #isOverdue = false;
-  /** The number of the latest write, and that of the latest one that is known to be stored. */
-  #written = 0;
-  #stored = 0;
   #isDeregistered = false;
   /** Aborted when the health TTL no longer counts from the last report. */
   #reported = new AbortController();
@@ -91,8 +88,7 @@ export class ServiceRegistration implements AsyncDisposable {
     const wasOverdue = this.#isOverdue;
     this.#instance = { ...this.#instance, health, metadata };
     if (update.health !== undefined) this.#watchHealth();
-    const isStored = this.#stored === this.#written && this.#node.isPresent;
-    if (isSame && !wasOverdue && isStored) return;
+    if (isSame && !wasOverdue && this.#node.isStored) return;
     await this.#store(options);
   }
 
@@ -134,8 +130,6 @@ export class ServiceRegistration implements AsyncDisposable {
 
   async #store(options: WaitOptions): Promise<void> {
     const health = this.#isOverdue ? "down" : this.#instance.health;
-    const number = (this.#written += 1);
     await this.#node.setData(encodeInstance({ ...this.#instance, health }), options);
-    this.#stored = Math.max(this.#stored, number);
   }
 }

@@ -80,6 +80,12 @@ export class ExactlyOnceWriter {
     });
   }
 
+  /** Deletes the record in the background. If that fails, the record expires. */
+  close(): void {
+    if (this.#record !== "") this.#renewing.context.client.delete(this.#record).catch(() => {});
+    this.#forget();
+  }
+
   async #work(): Promise<void> {
     this.#isBusy = true;
     while (this.#waiting.length > 0) {
@@ -215,7 +221,7 @@ export class ExactlyOnceWriter {
   /** Abandons a write. It may still be applied later, so the next write uses a new record. */
   #giveUp(isUnknown: boolean, error: unknown): unknown {
     if (!isUnknown) return error;
-    this.#forget();
+    this.close();
     return hasCode(error, "UNKNOWN") ? error : unknownFate("its record cannot be read", error);
   }
 

@@ -14,6 +14,7 @@ const writerBytes = 8;
 /** A writer that can be dropped while it is unused. */
 interface Entry {
   readonly isIdle: boolean;
+  close?(): void;
 }
 
 /**
@@ -42,6 +43,11 @@ export class SharedWriters {
     return remembered(this.#writers, folder, () => new ExactlyOnceWriter(this.#renewing, folder));
   }
 
+  /** Deletes the writers' records. Call it just before their sessions are closed. */
+  close(): void {
+    for (const writer of this.#writers.values()) writer.close();
+  }
+
   #ownMark(): string {
     if (this.#mark === "") {
       const { runtime } = this.#renewing.context;
@@ -55,7 +61,7 @@ function remembered<T extends Entry>(entries: Map<string, T>, key: string, make:
   const known = entries.get(key);
   if (known !== undefined) return known;
   if (entries.size >= writersMax) {
-    for (const [each, entry] of entries) if (entry.isIdle) entries.delete(each);
+    for (const [each, entry] of entries) if (entry.isIdle && entries.delete(each)) entry.close?.();
   }
   const entry = make();
   entries.set(key, entry);

@@ -1,4 +1,5 @@
 import { hasCode } from "@meridian/wire";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Receipt } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { MultiOperation } from "../../options.ts";
@@ -66,7 +67,8 @@ export class FencedNode {
     data: string | Uint8Array,
     options: OperationOptions = {},
   ): Promise<void> {
-    await this.#show(token, this.#deadlineOf(options), [{ kind: "set", path: this.path, data }]);
+    const set = { kind: "set", path: this.path, data: dataBytes(data) } as const;
+    await this.#show(token, this.#deadlineOf(options), [set]);
   }
 
   #deadlineOf(options: OperationOptions): () => OperationOptions {

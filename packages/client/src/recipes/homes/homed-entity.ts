@@ -1,5 +1,6 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../../options.ts";
@@ -68,7 +69,7 @@ export class HomedEntity {
     options: OperationOptions = {},
   ): Promise<HomedWrite> {
     checkOptions(options, optionNames.operation);
-    const created = { kind: "create", data, parents: true } as const;
+    const created = { kind: "create", data: dataBytes(data), parents: true } as const;
     return await this.#write(options, (root) => ({ ...created, path: root + below(path) }));
   }
 
@@ -80,9 +81,8 @@ export class HomedEntity {
   ): Promise<HomedWrite> {
     checkOptions(options, optionNames.version);
     const { version } = options;
-    return await this.#write(options, (root) => {
-      return { kind: "set", path: root + below(path), data, version };
-    });
+    const set = { kind: "set", data: dataBytes(data), version } as const;
+    return await this.#write(options, (root) => ({ ...set, path: root + below(path) }));
   }
 
   /** Deletes one of the entity's znodes. The znode must have no children. */

@@ -7,7 +7,7 @@ import {
   nameOf,
   type Use,
 } from "@meridian/zones";
-import { keptBytes } from "../../operations/draft.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Child, ChildList } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -73,7 +73,7 @@ export class Contender {
     checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.#context.runtime, this.#queue, options);
     const { signal } = limit;
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     return await throughLosses(this.#context, signal, () => this.#contend(data, signal));
   }
 
@@ -110,7 +110,7 @@ export class Contender {
         throw error;
       }
     }
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     if (await this.#isTaken(signal)) return undefined;
     const own = await this.#enterAndList(data, signal);
     try {

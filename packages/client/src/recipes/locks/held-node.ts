@@ -3,12 +3,15 @@ import type { Position } from "../../causality/position.ts";
 import { encodeToken } from "../../causality/token.ts";
 import type { ClientPipeline } from "../../connection/pipeline.ts";
 import { closed } from "../../connection/request-error.ts";
+import { type Creation, creationOf, isCreation } from "../../operations/creation.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
+import type { MultiDone } from "../../operations/result.ts";
 import type { SessionEvent } from "../../options.ts";
 import { pause } from "../../runtime.ts";
 import type { Holds } from "../../sessions/holds.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Release, type Removal } from "../release.ts";
+import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { mayPass } from "../waiting/retry.ts";
 
@@ -17,6 +20,13 @@ export interface MadeNode {
   readonly path: string;
   readonly stat: Stat;
   readonly receipt: Receipt;
+}
+
+/** The node that the last part of a multi has created. */
+export function lastMadeBy({ parts, receipt }: MultiDone): MadeNode {
+  const { path = "", stat } = parts.at(-1) ?? {};
+  if (stat === undefined) throw new MeridianError("CORRUPT", "the response is missing a Stat");
+  return { path, stat, receipt };
 }
 
 /** Delay between attempts to delete a node. */
@@ -34,12 +44,13 @@ export class HeldNode {
   readonly path: string;
   /** A token that increases with each new node; see `fencingToken`. */
   readonly fencingToken: number;
+  /** Tells the node from those that other clients or tasks create at its path. */
+  readonly created: Creation;
   readonly #client: RecipeClient;
   readonly #context: RecipeContext;
   /** The cluster that currently holds the node. */
   #cluster: string;
   readonly #session: number;
-  readonly #czxid: number;
   readonly #position: Position;
   readonly #lost = new AbortController();
   readonly #unwatch = new AbortController();
@@ -47,7 +58,9 @@ export class HeldNode {
   readonly #release: Release;
   /** Has this node while the application holds it. */
   #holds: Holds | undefined;
-  #cancelWatch: () => void = () => undefined;
+  #cancelWatch: (() => void) | undefined;
+  /** The end of all calls of `leaveBy`. */
+  #leaving: Promise<unknown> | undefined;
   #isLeft = false;
   #isDeleted = false;
 
@@ -58,7 +71,7 @@ export class HeldNode {
     // The zone may have moved to a home that the client does not know of yet.
     this.#cluster = receipt.position.cluster;
     this.#session = stat.ephemeralOwner;
-    this.#czxid = stat.czxid;
+    this.created = creationOf(stat);
     this.#position = receipt.position;
     this.fencingToken = tokenOf(stat, receipt);
     this.#release = new Release(context, path, () => this.#deleteHold());
@@ -115,15 +128,26 @@ export class HeldNode {
     return new MeridianError("SESSION_EXPIRED", `${this.path} was deleted when ${when}`);
   }
 
-  /**
-   * Makes the node a hold of the application, and starts watching for its deletion by another
-   * client. The watch is delayed by one second, because nodes that are held briefly need none.
-   */
-  watchOver(): void {
-    const { runtime } = this.#context;
+  /** Makes the node a hold of the application, whose loss stops its plain writes; see `Holds`. */
+  hold(): void {
     this.#holds = this.#holder?.openSession?.holds;
     this.#holds?.handles.add(this);
-    this.#cancelWatch = runtime.after(watchAfterMs, () => void this.#watch());
+    this.watchOver();
+  }
+
+  /**
+   * Starts watching for the node's deletion by another client. The watch is delayed by one second,
+   * because nodes that are held briefly need none.
+   */
+  watchOver(): void {
+    this.#cancelWatch ??= this.#context.runtime.after(watchAfterMs, () => void this.#watch());
+  }
+
+  /** Runs a write that deletes the node together with others. That deletion is no loss. */
+  async leaveBy(write: () => Promise<void>): Promise<void> {
+    const left = write().then(() => this.leave());
+    this.#leaving = Promise.allSettled([this.#leaving, left]);
+    await left;
   }
 
   /** Why the node may still exist after `remove` or `dispose`; see `Held.releaseError`. */
@@ -150,7 +174,7 @@ export class HeldNode {
 
   #letGo(): void {
     this.#isLeft = true;
-    this.#cancelWatch();
+    this.#cancelWatch?.();
     this.#unwatch.abort();
   }
 
@@ -164,14 +188,14 @@ export class HeldNode {
   }
 
   async #delete(): Promise<Removal> {
-    // An earlier attempt may have deleted the node, and the path may now belong to another client.
+    // Servers ignore `created` until their upgrade is finalized. So a repeat first looks whether
+    // the path now belongs to another client, and none is sent in a later session.
     let isSure = !this.#isLeft;
     this.#letGo();
     while (!this.#isDeleted && this.mayLive) {
       try {
-        // In a later session, the delete could hit the next holder's node.
-        const how = { signal: this.lost };
-        if (isSure || (await this.#isThere())) await this.#client.delete(this.path, how);
+        const how = { created: this.created, signal: this.lost };
+        if (isSure || (await this.isThere())) await this.#client.delete(this.path, how);
         this.leave();
       } catch (error) {
         isSure = false;
@@ -222,6 +246,7 @@ export class HeldNode {
 
   async #watch(): Promise<void> {
     const { signal } = this.#unwatch;
+    const backoff = new Backoff(this.#context.runtime, retryMs / 2);
     let from: string | undefined = encodeToken([this.#position]);
     while (!signal.aborted) {
       try {
@@ -230,10 +255,10 @@ export class HeldNode {
         await watch.ready;
         // A watch that starts at the node's creation misses nothing. A later one may miss the
         // deletion.
-        if (from === undefined && !(await this.#isThere())) break;
+        if (from === undefined && !(await this.isThere())) break;
         const { done, value } = await watch.next();
         if (done === true) return;
-        if (value.kind === "deleted" || !(await this.#isThere())) break;
+        if (value.kind === "deleted" || !(await this.isThere())) break;
         from = value.token;
       } catch (error) {
         if (signal.aborted) return;
@@ -242,9 +267,10 @@ export class HeldNode {
         // Session expiry is reported separately. Other errors, e.g. during a move, do not imply it.
         if (!mayPass(error) && !this.#hasSession) return;
         from = undefined;
-        await pause(this.#context.runtime, retryMs);
+        await backoff.wait(error);
       }
     }
+    await this.#leaving;
     if (signal.aborted) return;
     this.#lose(new MeridianError("NO_NODE", `another client has deleted ${this.path}`));
   }
@@ -253,10 +279,10 @@ export class HeldNode {
    * Whether the node still exists and is the original one. The read is ordered after this client's
    * writes.
    */
-  async #isThere(): Promise<boolean> {
+  async isThere(signal?: AbortSignal): Promise<boolean> {
     try {
-      const { stat } = await this.#client.exists(this.path, { consistency: "strict" });
-      return stat?.czxid === this.#czxid;
+      const { stat } = await this.#client.exists(this.path, { consistency: "strict", signal });
+      return isCreation(stat, this.created);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return false;
       throw error;
@@ -265,7 +291,7 @@ export class HeldNode {
 
   #lose(reason: MeridianError): void {
     this.#unlisten();
-    this.#cancelWatch();
+    this.#cancelWatch?.();
     this.#unwatch.abort();
     this.#lost.abort(reason);
   }

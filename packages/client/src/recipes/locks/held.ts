@@ -27,7 +27,7 @@ export abstract class Held implements AsyncDisposable {
     this.path = node.path;
     this.fencingToken = node.fencingToken;
     this.lost = node.lost;
-    node.watchOver();
+    node.hold();
   }
 
   /**

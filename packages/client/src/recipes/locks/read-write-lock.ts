@@ -1,6 +1,6 @@
 import { isWriter, type QueueChild } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
-import { keptBytes } from "../../operations/draft.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
@@ -47,13 +47,13 @@ export class ReadWriteLock extends Recipe {
    * @throws {MeridianError} the same errors as `Lock.acquire`.
    */
   async write(options: ContendOptions = {}): Promise<HeldWriteLock> {
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     return new HeldWriteLock(await this.#contender("write").contend(options), this.client, data);
   }
 
   /** Like `Lock.tryAcquire`, for writing. */
   async tryWrite(options: ContendOptions = {}): Promise<HeldWriteLock | undefined> {
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     const own = await this.#contender("write").tryContend(options);
     return own === undefined ? undefined : new HeldWriteLock(own, this.client, data);
   }

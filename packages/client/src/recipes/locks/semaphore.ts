@@ -1,6 +1,7 @@
 import { hasCode, MeridianError, unlessExists } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
-import { keptBytes } from "../../operations/draft.ts";
+import type { Creation } from "../../operations/creation.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -14,7 +15,7 @@ import { mayPass, throughLosses, untilDone } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
 import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";
-import { HeldNode, type MadeNode } from "./held-node.ts";
+import { HeldNode, lastMadeBy, type MadeNode } from "./held-node.ts";
 import { Held } from "./held.ts";
 import { SlotTable } from "./slot-table.ts";
 
@@ -79,7 +80,7 @@ export class Semaphore extends Recipe {
     checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     return await throughLosses(this.context, signal, () => this.#acquire(data, signal));
   }
 
@@ -114,7 +115,7 @@ export class Semaphore extends Recipe {
   async tryAcquire(options: ContendOptions = {}): Promise<Permit | undefined> {
     checkOptions(options, optionNames.contend);
     const { deadlineMs = 0, signal } = options;
-    const data = keptBytes(options.data ?? "");
+    const data = dataBytes(options.data ?? "");
     if (deadlineMs > 0) {
       using limit = new WaitLimit(this.context.runtime, this.path, { signal, deadlineMs });
       try {
@@ -182,7 +183,7 @@ export class Semaphore extends Recipe {
         try {
           const { text, stat } = await this.client.get(path, { consistency: "strict", signal });
           const { version } = stat;
-          if (text === `${permits}`) return { kind: "check", path, version };
+          if (text === `${permits}`) return { kind: "check", path, version, created: stat };
           if (text !== "") throw new PermitsConflict(path, permits, Number(text));
           // The node existed before it became a semaphore.
           await this.client.set(path, `${permits}`, { version, signal });
@@ -206,11 +207,18 @@ export class Semaphore extends Recipe {
 export class Permit extends Held {
   /** The permit's slot number, in `[0, permits)`. No other client holds the same slot. */
   readonly slot: number;
+  readonly #created: Creation;
 
   /** Use `Semaphore.acquire` instead of calling this constructor. */
   constructor(node: HeldNode, slot: number) {
     super(node);
     this.slot = slot;
+    this.#created = node.created;
+  }
+
+  /** Like a lock's `check`. The slot's next holder has the same path, but does not meet it. */
+  override get check(): MultiOperation {
+    return { kind: "check", path: this.path, created: this.#created };
   }
 }
 
@@ -257,11 +265,8 @@ class Attempt {
     const leaving: MultiOperation = { kind: "delete", path: this.#turn.path };
     this.#isOpen = true;
     try {
-      const { parts, receipt } = await this.#client.multi([check, leaving, taking], { signal });
-      const [, , made] = parts;
-      if (made?.stat === undefined)
-        throw new MeridianError("CORRUPT", "the response is missing a Stat");
-      return this.#permit({ path: made.path, stat: made.stat, receipt });
+      const done = await this.#client.multi([check, leaving, taking], { signal });
+      return this.#permit(lastMadeBy(done));
     } catch (error) {
       signal?.throwIfAborted();
       if (hasCode(error, "UNKNOWN")) return undefined;

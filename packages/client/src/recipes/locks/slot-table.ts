@@ -1,5 +1,6 @@
 import { hasCode, tokenOf } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
+import { isCreation } from "../../operations/creation.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import type { MultiOperation } from "../../options.ts";
@@ -100,7 +101,7 @@ export class SlotTable {
     const mine = (await this.taken({ signal })).find((each) => each.mark === mark);
     if (mine === undefined) return undefined;
     const { stat, receipt } = await this.#client.exists(mine.path, options);
-    if (stat?.czxid !== mine.stat.czxid) return undefined;
+    if (stat === undefined || !isCreation(stat, mine.stat)) return undefined;
     return { path: mine.path, stat, receipt };
   }
 }

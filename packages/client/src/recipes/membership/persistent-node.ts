@@ -1,6 +1,7 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import type { ClientPipeline } from "../../connection/pipeline.ts";
-import { keptBytes } from "../../operations/draft.ts";
+import { type Creation, creationOf, isCreation } from "../../operations/creation.ts";
+import { dataBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -34,7 +35,7 @@ export interface PersistentNodeOptions {
 /** A node that exists and belongs to this client. */
 interface Held {
   readonly path: string;
-  readonly czxid: number;
+  readonly created: Creation;
   readonly session: number;
   version: number;
 }
@@ -98,7 +99,7 @@ export class PersistentNode implements AsyncDisposable {
     this.#context = own;
     this.#base = path;
     this.#mode = options.mode ?? "ephemeral";
-    this.#data = keptBytes(data);
+    this.#data = dataBytes(data);
     const mark = Buffer.from(context.runtime.randomBytes(16)).toString("hex");
     this.#mark = this.#isSequential ? `${mark}-` : "";
     // Fail early if the caller named an unknown region.
@@ -127,6 +128,11 @@ export class PersistentNode implements AsyncDisposable {
   /** Whether the znode exists, as far as this client knows. */
   get isPresent(): boolean {
     return this.#held !== undefined;
+  }
+
+  /** Whether the znode exists with the latest data, as far as this client knows. */
+  get isStored(): boolean {
+    return this.isPresent && this.#stored === this.#generation;
   }
 
   /** Id of the session that owns the znode; 0 while it does not exist. */
@@ -158,7 +164,7 @@ export class PersistentNode implements AsyncDisposable {
     this.#context.assertOpen();
     if (this.#stop.signal.aborted) throw this.#failure ?? closed(this.#base);
     using limit = new WaitLimit(this.#context.runtime, this.#base, options);
-    this.#data = keptBytes(data);
+    this.#data = dataBytes(data);
     this.#generation += 1;
     const stored = this.#whenStored(this.#generation);
     stored.catch(() => undefined); // The caller may have canceled the wait.
@@ -277,8 +283,9 @@ export class PersistentNode implements AsyncDisposable {
     }
   }
 
-  #take(path: string, { czxid, ephemeralOwner, version }: Stat, stored: number): Held {
-    this.#held = { path, czxid, session: ephemeralOwner, version };
+  #take(path: string, stat: Stat, stored: number): Held {
+    const { ephemeralOwner: session, version } = stat;
+    this.#held = { path, created: creationOf(stat), session, version };
     this.#stored = stored;
     for (const listener of this.#listeners) listener(true);
     return this.#held;
@@ -321,12 +328,13 @@ export class PersistentNode implements AsyncDisposable {
     while (this.#stored < this.#generation) {
       const generation = this.#generation;
       try {
-        const { version } = held;
-        const { stat } = await this.#client.set(held.path, this.#data, { version, signal });
+        const { path, created, version } = held;
+        const { stat } = await this.#client.set(path, this.#data, { version, created, signal });
         held.version = stat.version;
         this.#stored = generation;
       } catch (error) {
         // The version or the outcome is unknown, so the node must be read again.
+        if (hasCode(error, "NO_NODE")) this.#lose();
         this.#held = undefined;
         throw error;
       }
@@ -345,7 +353,7 @@ export class PersistentNode implements AsyncDisposable {
         consistency: "strict",
         signal: wake,
       });
-      if (stat?.czxid !== held.czxid) break;
+      if (stat === undefined || !isCreation(stat, held.created)) break;
       held.version = stat.version;
       await untilChanged(this.#client, held.path, wake);
     }
@@ -393,8 +401,9 @@ export class PersistentNode implements AsyncDisposable {
         const found = await this.#find(AbortSignal.any([]));
         // The session may have ended during the wait, and the path may belong to another client.
         if (this.#pipeline.sessionId !== session) break;
-        if (found !== undefined)
-          await this.#client.delete(found.path, { version: found.stat.version });
+        if (found === undefined) return "deleted";
+        const { path, stat } = found;
+        await this.#client.delete(path, { version: stat.version, created: stat });
         return "deleted";
       } catch (error) {
         if (hasCode(error, "NO_NODE")) return "deleted";

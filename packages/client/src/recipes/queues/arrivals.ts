@@ -60,6 +60,7 @@ export class ItemArrivals implements AsyncDisposable {
   /** Whether an event reports a new item or a deleted claim. */
   #isArrival({ kind, path }: WatchEvent): boolean {
     const parts = path.slice(this.#folder.length + 1).split("/");
+    if (path === this.#folder) return false;
     return (kind === "created" && parts.length === 1) || (kind === "deleted" && parts.length === 2);
   }
 }

@@ -1,6 +1,10 @@
 import { hasCode, MeridianError } from "@meridian/wire";
+import type { InQueue } from "../../operations/child-list.ts";
+import { isCreation } from "../../operations/creation.ts";
+import type { Stat } from "../../operations/receipt.ts";
 import type { Child } from "../../operations/result.ts";
-import { HeldNode, type MadeNode } from "../locks/held-node.ts";
+import type { ChildrenOptions, MultiOperation } from "../../options.ts";
+import { HeldNode, lastMadeBy, type MadeNode } from "../locks/held-node.ts";
 import type { RecipeClient, RenewingSessions } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { QueueItem } from "./queue-item.ts";
@@ -9,6 +13,9 @@ import { QueueItem } from "./queue-item.ts";
 const lookahead = 32;
 const pageMax = 1_000;
 const markBytes = 16;
+
+/** An item that had no claim when it was listed. */
+type Free = Child & { readonly stat: Stat };
 
 /** The result of an attempt to take items. */
 export interface Grabbed {
@@ -33,13 +40,14 @@ export class QueueClaims {
   }
 
   /**
-   * Claims up to `count` unclaimed items from the head of the queue. `nowMs` is the servers' time.
+   * Claims up to `count` unclaimed items from the head of the queue. `clock` has the servers' time.
    */
-  async grab(count: number, nowMs: number, signal: AbortSignal): Promise<Grabbed> {
+  async grab(count: number, clock: () => Promise<number>, signal: AbortSignal): Promise<Grabbed> {
     const items: QueueItem[] = [];
     try {
       for (let after: string | undefined = ""; after !== undefined;) {
         const page = await this.#page(after, count, signal);
+        const nowMs = page.free.length === 0 ? 0 : await clock();
         const early = page.free.find(({ name }) => this.#dueAtMs(name) > nowMs);
         const due = page.free.filter(({ name }) => this.#dueAtMs(name) <= nowMs);
         await this.#takeSome(due, count, items, signal);
@@ -62,13 +70,17 @@ export class QueueClaims {
     after: string,
     count: number,
     signal: AbortSignal,
-  ): Promise<{ readonly free: readonly Child[]; readonly next: string | undefined }> {
+  ): Promise<{ readonly free: readonly Free[]; readonly next: string | undefined }> {
     const limit = Math.min(count + lookahead, pageMax);
-    const options = { consistency: "strict", withStats: true, startAfter: after } as const;
+    const options: ChildrenOptions & InQueue = { withStats: true, onlyLeaves: true, limit, signal };
     try {
       const { client } = this.#renewing.context;
-      const list = await client.children(this.#folder, { ...options, limit, signal });
-      const free = list.children.filter(({ stat }) => stat?.numChildren === 0);
+      const list = await client.children(this.#folder, {
+        ...options,
+        consistency: "strict",
+        startAfter: after,
+      });
+      const free = list.children.filter((child): child is Free => child.stat?.numChildren === 0);
       return { free, next: list.more ? list.names.at(-1) : undefined };
     } catch (error) {
       if (!hasCode(error, "NO_NODE")) throw error;
@@ -78,7 +90,7 @@ export class QueueClaims {
 
   /** Claims items from `due` until enough have been claimed. */
   async #takeSome(
-    due: readonly Child[],
+    due: readonly Free[],
     count: number,
     items: QueueItem[],
     signal: AbortSignal,
@@ -87,7 +99,7 @@ export class QueueClaims {
     let open = due;
     while (open.length > 0 && items.length < count) {
       const wanted = open.slice(0, count - items.length);
-      const takes = await Promise.allSettled(wanted.map(({ name }) => this.#take(name, signal)));
+      const takes = await Promise.allSettled(wanted.map((item) => this.#take(item, signal)));
       let conflicts = 0;
       for (const take of takes) {
         if (take.status === "fulfilled" && take.value !== undefined) items.push(take.value);
@@ -103,7 +115,7 @@ export class QueueClaims {
   }
 
   /** Claims one item. Returns undefined if it is gone or another client has claimed it. */
-  async #take(name: string, signal: AbortSignal): Promise<QueueItem | undefined> {
+  async #take({ name, stat }: Free, signal: AbortSignal): Promise<QueueItem | undefined> {
     const { context } = this.#renewing;
     const { client } = context;
     const path = `${this.#folder}/${name}`;
@@ -111,11 +123,15 @@ export class QueueClaims {
     // The read and the claim are sent together, which saves a round trip.
     const reading = client.get(path, { consistency: "strict", signal });
     reading.catch(() => undefined); // The data is used only if the claim succeeds.
-    const made = await this.#claim(client, `${path}/claim`, mark, signal);
+    // In a queue that was deleted and made again, another item may have the name.
+    const made = await this.#claim(client, { kind: "check", path, created: stat }, mark, signal);
     if (made === undefined) return undefined;
     const claim = new HeldNode(context, made);
     try {
-      return new QueueItem(this.#renewing, path, (await reading).data, claim);
+      const read = await reading;
+      if (isCreation(read.stat, stat)) return new QueueItem(this.#renewing, read, claim);
+      void claim.remove();
+      return undefined;
     } catch (error) {
       void claim.remove();
       if (hasCode(error, "NO_NODE")) return undefined;
@@ -126,17 +142,19 @@ export class QueueClaims {
   /** Creates exactly one claim, even if the response is lost. */
   async #claim(
     client: RecipeClient,
-    path: string,
+    item: MultiOperation,
     mark: string,
     signal: AbortSignal,
   ): Promise<MadeNode | undefined> {
+    const path = `${item.path}/claim`;
+    const claiming: MultiOperation = { kind: "create", path, data: mark, ephemeral: true };
     const backoff = new Backoff(this.#renewing.context.runtime);
     let isUnknown = false;
     for (;;) {
       try {
         signal.throwIfAborted();
         const found = isUnknown ? await this.#find(client, path, mark, signal) : undefined;
-        return found ?? (await client.create(path, mark, { ephemeral: true, signal }));
+        return found ?? lastMadeBy(await client.multi([item, claiming], { signal }));
       } catch (error) {
         if (hasCode(error, "UNKNOWN")) isUnknown = true;
         if (signal.aborted && isUnknown) void this.#sweep(client, path, mark);

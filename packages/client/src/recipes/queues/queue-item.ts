@@ -1,11 +1,14 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { closed } from "../../connection/request-error.ts";
+import { type Creation, creationOf, isCreation } from "../../operations/creation.ts";
+import type { NodeValue } from "../../operations/result.ts";
 import { textOf } from "../../operations/text.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
+import { untilDone } from "../waiting/retry.ts";
 
 /**
  * An item that was taken from a queue. No other client receives it until it is released or the
@@ -16,7 +19,7 @@ export class QueueItem implements AsyncDisposable {
   /** Path of the item's znode. */
   readonly path: string;
   readonly data: Uint8Array;
-  /** Aborted when the session ends. Another client may then receive the item. */
+  /** Aborted when the session ends or the claim is deleted. The item may then be redelivered. */
   readonly lost: AbortSignal;
   /**
    * A fencing token that increases each time the item is delivered. See `HeldLock.fencingToken`.
@@ -24,17 +27,20 @@ export class QueueItem implements AsyncDisposable {
   readonly fencingToken: number;
   readonly #renewing: RenewingSessions;
   readonly #claim: HeldNode;
+  readonly #created: Creation;
   #isOver = false;
   #isDone = false;
 
   /** Use the methods of a queue instead of calling this constructor. */
-  constructor(renewing: RenewingSessions, path: string, data: Uint8Array, claim: HeldNode) {
+  constructor(renewing: RenewingSessions, { path, data, stat }: NodeValue, claim: HeldNode) {
     this.#renewing = renewing;
     this.path = path;
     this.data = data;
     this.#claim = claim;
     this.lost = claim.lost;
     this.fencingToken = claim.fencingToken;
+    this.#created = creationOf(stat);
+    claim.watchOver();
   }
 
   /**
@@ -66,6 +72,12 @@ export class QueueItem implements AsyncDisposable {
    */
   async ack(): Promise<void> {
     if (this.#isDone) return;
+    await this.#claim.leaveBy(() => this.#delete());
+    this.#isOver = true;
+    this.#isDone = true;
+  }
+
+  async #delete(): Promise<void> {
     const { context } = this.#renewing;
     const { client } = context;
     const backoff = new Backoff(context.runtime);
@@ -76,26 +88,34 @@ export class QueueItem implements AsyncDisposable {
       try {
         await client.multi(
           [
-            { kind: "delete", path: this.#claim.path },
+            { kind: "delete", path: this.#claim.path, created: this.#claim.created },
             { kind: "delete", path: this.path },
           ],
           { signal: this.lost },
         );
-        break;
+        return;
       } catch (error) {
-        // While the session is alive only this client deletes its claim, so an earlier attempt
-        // succeeded.
-        const isProven = isTried && this.#claim.mayLive && !needsAcks(context, this.path);
-        if (hasCode(error, "NO_NODE") && isProven) break;
+        if (hasCode(error, "NO_NODE") && isTried && (await this.#isProvenDone())) return;
         if (hasCode(error, "NO_NODE")) throw this.#gone(isTried);
         if (hasCode(error, "UNKNOWN")) isTried = true;
         if (!this.#renewing.isPassing(error)) throw error;
         await backoff.wait(error);
       }
     }
-    this.#isOver = true;
-    this.#isDone = true;
-    this.#claim.leave();
+  }
+
+  /**
+   * Whether an attempt without an answer has succeeded. The claim is gone although its session
+   * lives, so this client has deleted it, or else an operator, who may have left the item.
+   */
+  async #isProvenDone(): Promise<boolean> {
+    const { context } = this.#renewing;
+    if (!this.#claim.mayLive || needsAcks(context, this.path)) return false;
+    const look = () => context.client.exists(this.path, { consistency: "strict" });
+    return await untilDone(context, this.lost, look).then(
+      ({ stat }) => !isCreation(stat, this.#created),
+      () => false,
+    );
   }
 
   /**

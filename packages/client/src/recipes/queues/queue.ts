@@ -1,12 +1,11 @@
 import { setMaxListeners } from "node:events";
-import { invalidArgument, MeridianError } from "@meridian/wire";
-import { keptBytes } from "../../operations/draft.ts";
+import { hasCode, invalidArgument, MeridianError } from "@meridian/wire";
+import { dataBytes } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions } from "../../options.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Contender } from "../locks/contender.ts";
-import type { HeldNode } from "../locks/held-node.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { untilDone } from "../waiting/retry.ts";
@@ -59,8 +58,8 @@ const takenMax = 1_000;
  * Consumers that find no item wait in a fair queue. Only the first of them looks for items, so a
  * new item wakes one consumer. A new consumer takes an available item immediately.
  *
- * The queue's node has these children: `items`; `line`, for waiting consumers; `writers`, for
- * producer records, which expire after an hour; and `clock`, for a delay queue.
+ * The queue's node has these children: `items`; `line`, for waiting consumers; and `writers`, for
+ * the records of producers, which end with their clients, or after an hour without use.
  *
  * A consumer holds its items in a separate session, which is renewed automatically. When that
  * session ends, the `lost` signal of each of its items is aborted, and consuming continues.
@@ -177,7 +176,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     const { runtime, deadlineMs: usualMs } = this.renewing.context;
     const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, this.path, { signal: given, deadlineMs });
-    const bytes = keptBytes(data);
+    const bytes = dataBytes(data);
     const path = `${this.folder}/${await nameOf(limit.signal)}`;
     const mode = "persistent-sequential";
     const item: MultiOperation = { kind: "create", path, data: bytes, mode, parents: true };
@@ -195,7 +194,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     const { stat } = await client.exists(this.folder, { consistency: "strict" });
     if (stat === undefined) return { kind: "create", path: this.folder, parents: true };
     if (stat.numChildren < this.#max) {
-      return { kind: "set", path: this.folder, data: "", version: stat.version };
+      return { kind: "set", path: this.folder, data: "", version: stat.version, created: stat };
     }
     const message =
       `${this.path} is full: it contains ${stat.numChildren} items, ` +
@@ -204,26 +203,25 @@ abstract class ItemQueue extends Recipe<WriterContext> {
   }
 
   async #grab(max: number, signal: AbortSignal): Promise<Grabbed> {
-    return await this.#claims.grab(max, await this.nowMs(signal), signal);
+    return await this.#claims.grab(max, () => this.nowMs(signal), signal);
   }
 
   /** Waits in line, and takes items once this consumer is first. */
   async #takeInLine(max: number, signal: AbortSignal): Promise<readonly QueueItem[]> {
     const line = new Contender(this.renewing.context, "queue", `${this.path}/line`);
-    const own = await line.contend({ signal });
+    const own = await line.contend({ signal }).catch((error: unknown) => {
+      // A full quota has no room for a place, and only consumers can make room.
+      if (hasCode(error, "QUOTA_EXCEEDED")) return undefined;
+      throw error;
+    });
     try {
-      return await this.#takeAsFirst(max, own, signal);
+      return await this.#takeAsFirst(max, own ? AbortSignal.any([signal, own.lost]) : signal);
     } finally {
-      void own.remove();
+      void own?.remove();
     }
   }
 
-  async #takeAsFirst(
-    max: number,
-    own: HeldNode,
-    signal: AbortSignal,
-  ): Promise<readonly QueueItem[]> {
-    const stop = AbortSignal.any([signal, own.lost]);
+  async #takeAsFirst(max: number, stop: AbortSignal): Promise<readonly QueueItem[]> {
     await using arrivals = new ItemArrivals(this.renewing, this.folder, stop);
     await arrivals.ready;
     for (;;) {
@@ -291,7 +289,8 @@ export class DelayQueue extends ItemQueue {
   /** Use `Meridian.delayQueue` instead of calling this constructor. */
   constructor(context: WriterContext, path: string, options: QueueOptions = {}) {
     super(context, path, options);
-    this.#clock = new ServerClock(this.renewing, `${path}/clock`);
+    // A znode of its own might find no room in a quota.
+    this.#clock = new ServerClock(this.renewing, this.folder);
   }
 
   /** Adds an item, exactly once. See `Queue.offer`. */

@@ -1,14 +1,15 @@
 import { hasCode, MeridianError } from "@meridian/wire";
 import { type Layout, layoutOf, parentOf, type Use } from "@meridian/zones";
 import type { Done, NodeValue } from "../../operations/result.ts";
+import type { Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { ensureAbsent, isAbsent, needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
+import { conditionOn, findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { mayPass } from "../waiting/retry.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
-import { refuseSpread } from "./stored-layout.ts";
+import { isExcerpt, refuseSpread } from "./stored-layout.ts";
 import { UpdateLimit } from "./update.ts";
 
 /** Approximate backoff after a conflicting write. */
@@ -28,6 +29,8 @@ interface Target {
 /** An edit of a node. */
 export interface Editing extends Target {
   readonly edit: Edit;
+  /** The only member that the edit concerns. It may then get an excerpt in place of the text. */
+  readonly part?: string | undefined;
 }
 
 /** The state of an edit's latest attempt. */
@@ -42,6 +45,8 @@ interface Attempt {
   doubt?: MeridianError;
   /** The condition of the last write before that: see `checkRepeat`. */
   condition?: string | undefined;
+  /** The version that the last write of an excerpt expected. */
+  excerptVersion?: number;
 }
 
 /**
@@ -156,14 +161,19 @@ async function editOnce(
   editing: Editing,
   attempt: Attempt,
 ): Promise<Done | undefined> {
-  const { path, edit, layout } = editing;
-  const { client, router } = context;
+  const { path, edit } = editing;
+  const { router } = context;
   const { signal } = attempt;
   const pinned = router.pinOf(path);
-  let node = await findOwnNode(context, path, { ...ownHistoryOf(pinned), signal });
+  const read = (how: Pinned): Promise<NodeValue | undefined> => {
+    return readBase(editing, attempt, (part) =>
+      findOwnNode(context, path, { ...how, signal, part }),
+    );
+  };
+  let node = await read(ownHistoryOf(pinned));
   // What the client has seen of other regions matters only to an edit that seems to be needless.
   attempt.isConfirming = pinned !== undefined && isNeedless(edit, node);
-  if (attempt.isConfirming) node = await findOwnNode(context, path, { pinned, signal });
+  if (attempt.isConfirming) node = await read({ pinned });
   attempt.isConfirming = false;
   const text = node?.text ?? "";
   const isRewritten = node !== undefined && needsAcks(context, path);
@@ -172,13 +182,42 @@ async function editOnce(
     await checkUnwritten(context, editing, node, { ...ownHistoryOf(pinned), signal });
     // The edit may undo an earlier one of this client that only a lost region has.
     if (pinned === undefined || !router.hasLostRegion) return undefined;
-    if (((await findOwnNode(context, path, { signal }))?.text ?? "") === text) return undefined;
+    if (((await read({}))?.text ?? "") === text) return undefined;
     throw new MeridianError("BAD_VERSION", `${path} has changed`);
   }
   checkRepeat(attempt, node, next, pinned);
-  const how = { signal, pinned, layout };
-  if (node === undefined) return await client.create(path, next, { ...how, parents: true });
-  return await client.set(path, next, { ...how, version: node.stat.version });
+  return await write(context, editing, attempt, { node, next, pinned });
+}
+
+/** Reads the excerpt that an edit needs, or the whole if a server could not write that excerpt. */
+async function readBase(
+  { part }: Editing,
+  { excerptVersion }: Attempt,
+  read: (part: string | undefined) => Promise<NodeValue | undefined>,
+): Promise<NodeValue | undefined> {
+  const node = await read(part);
+  const hasFailed = node !== undefined && isExcerpt(node) && node.stat.version === excerptVersion;
+  return hasFailed ? await read(undefined) : node;
+}
+
+/** Writes the result of an edit, on condition that its base is unchanged. */
+function write(
+  context: RecipeContext,
+  { path, layout, part }: Editing,
+  attempt: Attempt,
+  {
+    node,
+    next,
+    ...routing
+  }: { readonly node?: NodeValue | undefined; readonly next: string } & Pinned,
+): Promise<Done> {
+  const { client } = context;
+  const how = { ...routing, signal: attempt.signal, layout };
+  if (node === undefined) return client.create(path, next, { ...how, parents: true });
+  const conditional = { ...how, ...conditionOn(context, path, node.stat) };
+  if (!isExcerpt(node)) return client.set(path, next, conditional);
+  attempt.excerptVersion = node.stat.version;
+  return client.set(path, next, { ...conditional, part });
 }
 
 /**
@@ -187,24 +226,25 @@ async function editOnce(
  */
 async function editAnywhere(
   context: RecipeContext,
-  { path, edit, layout }: Editing,
+  editing: Editing,
   attempt: Attempt,
   isContended: boolean,
 ): Promise<Done> {
-  const { client } = context;
-  const { signal } = attempt;
-  let node = await findBase(context, path, { isContended, mayBeOlder: true, signal });
+  const { path, edit } = editing;
+  const read = (mayBeOlder: boolean): Promise<NodeValue | undefined> => {
+    const how = { isContended, mayBeOlder, signal: attempt.signal };
+    return readBase(editing, attempt, (part) => findBase(context, path, { ...how, part }));
+  };
+  let node = await read(true);
   attempt.isConfirming = isNeedless(edit, node);
-  if (attempt.isConfirming)
-    node = await findBase(context, path, { isContended, mayBeOlder: false, signal });
+  if (attempt.isConfirming) node = await read(false);
   attempt.isConfirming = false;
   const text = node?.text ?? "";
   const next = edit(text) ?? text;
   checkRepeat(attempt, node, next);
   // Only the home enforces the condition of a repeat.
-  const how = { signal, atHomeOnly: attempt.doubt !== undefined, origins: [], layout };
-  if (node === undefined) return await client.create(path, next, { ...how, parents: true });
-  return await client.set(path, next, { ...how, version: node.stat.version });
+  const atHomeOnly = attempt.doubt !== undefined;
+  return await write(context, editing, attempt, { node, next, atHomeOnly, origins: [] });
 }
 
 /** Refuses a set or a map of the other layout. The servers do that only if there is a write. */

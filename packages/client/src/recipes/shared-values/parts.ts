@@ -9,7 +9,7 @@ import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";
 import { editValue, removePart } from "./edit-value.ts";
-import { readSpread, readWhole } from "./stored-layout.ts";
+import { readPart, readSpread, readWhole } from "./stored-layout.ts";
 
 /** A JSON value. */
 export type JsonValue =
@@ -24,6 +24,8 @@ export type JsonValue =
 interface PartsFormat {
   readonly kind: "set" | "map";
   parse(value: JsonValue): ReadonlyMap<string, JsonValue> | undefined;
+  /** The name by which servers find a part in the whole text, if they can. */
+  memberOf(key: string): string | undefined;
   format(parts: ReadonlyMap<string, JsonValue>): JsonValue;
 }
 
@@ -58,8 +60,34 @@ export class Parts {
     );
   }
 
+  /** Reads one part, and not the others. */
+  get(key: string, options: ReadOptions): Promise<JsonValue | undefined> {
+    return readUnderFreshPolicy(this.#context, this.#path, () => this.#get(key, options));
+  }
+
+  async #get(key: string, options: ReadOptions): Promise<JsonValue | undefined> {
+    const value = { type: this.#format.kind, path: this.#path };
+    // No part has such a name, and no request could carry it.
+    if (typeof key !== "string" || key === "" || /\p{Surrogate}/u.test(key))
+      return (await this.#read(options)).get(key);
+    if (this.#isSpread) {
+      const text = await readPart(this.#context, value, this.#childOf(key), options);
+      return text === undefined ? undefined : (JSON.parse(text) as JsonValue);
+    }
+    const narrowed = { ...options, part: this.#memberOf(key) };
+    return this.#parse(await readWhole(this.#context, value, narrowed)).get(key);
+  }
+
+  /** A name travels as UTF-8, and the elements of a set may have unpaired surrogates. */
+  #memberOf(key: string): string | undefined {
+    const name = this.#format.memberOf(key);
+    return name === undefined || /\p{Surrogate}/u.test(name) ? undefined : name;
+  }
+
   put(key: string, value: JsonValue, options: UpdateOptions = {}): Promise<Update | undefined> {
-    return this.#update(() => this.#put(key, value, options), options);
+    // The caller may change its object before the write is made.
+    const copy = JSON.parse(textOf(value)) as JsonValue;
+    return this.#update(() => this.#put(key, copy, options), options);
   }
 
   remove(key: string, options: UpdateOptions = {}): Promise<Update | undefined> {
@@ -75,13 +103,13 @@ export class Parts {
   }
 
   async #put(key: string, value: JsonValue, options: WaitOptions): Promise<Done | undefined> {
-    if (!this.#isSpread) return await this.#edit((parts) => parts.set(key, value), options);
+    if (!this.#isSpread) return await this.#edit(key, (parts) => parts.set(key, value), options);
     const part = { path: this.#childOf(key), use: this.#format.kind, layout: "spread" } as const;
     return await editValue(this.#context, { ...part, edit: () => textOf(value) }, options);
   }
 
   async #remove(key: string, options: WaitOptions): Promise<Done | undefined> {
-    if (!this.#isSpread) return await this.#edit((parts) => parts.delete(key), options);
+    if (!this.#isSpread) return await this.#edit(key, (parts) => parts.delete(key), options);
     const part = { path: this.#childOf(key), use: this.#format.kind };
     return await removePart(this.#context, part, options);
   }
@@ -98,6 +126,7 @@ export class Parts {
   }
 
   #edit(
+    key: string,
     change: (parts: Map<string, JsonValue>) => unknown,
     options: WaitOptions,
   ): Promise<Done | undefined> {
@@ -108,7 +137,7 @@ export class Parts {
       return next === text ? undefined : next;
     };
     const whole = { path: this.#path, use: this.#format.kind, layout: "whole" } as const;
-    return editValue(this.#context, { ...whole, edit }, options);
+    return editValue(this.#context, { ...whole, edit, part: this.#memberOf(key) }, options);
   }
 
   #parse(text: string): ReadonlyMap<string, JsonValue> {

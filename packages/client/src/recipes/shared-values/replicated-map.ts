@@ -23,6 +23,7 @@ export class ReplicatedMap extends Recipe {
         const isMap = typeof value === "object" && value !== null && !Array.isArray(value);
         return isMap ? new Map(Object.entries(value)) : undefined;
       },
+      memberOf: (key) => key,
       format: (parts) => Object.fromEntries(parts),
     });
   }
@@ -34,7 +35,7 @@ export class ReplicatedMap extends Recipe {
 
   /** Returns a field, or undefined if it does not exist. */
   async get(key: string, options: ReadOptions = {}): Promise<JsonValue | undefined> {
-    return (await this.#parts.read(options)).get(key);
+    return await this.#parts.get(key, options);
   }
 
   /** With `withReceipt`, the result says how the update was applied. */

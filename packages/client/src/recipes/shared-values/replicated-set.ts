@@ -24,6 +24,7 @@ export class ReplicatedSet extends Recipe {
         Array.isArray(value)
           ? new Map((value as readonly JsonValue[]).map((item) => [textOf(item), item]))
           : undefined,
+      memberOf: (key) => (key.startsWith('"') ? (JSON.parse(key) as string) : undefined),
       format: (parts) => [...parts.values()],
     });
   }
@@ -35,7 +36,7 @@ export class ReplicatedSet extends Recipe {
 
   /** Whether the set contains an element. */
   async has(value: JsonValue, options: ReadOptions = {}): Promise<boolean> {
-    return (await this.#parts.read(options)).has(textOf(value));
+    return (await this.#parts.get(textOf(value), options)) !== undefined;
   }
 
   /** With `withReceipt`, the result says how the update was applied. */

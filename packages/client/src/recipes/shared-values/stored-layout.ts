@@ -8,6 +8,7 @@ import {
   type Layout,
   misplacedValue,
   partsSampled,
+  validatePath,
   type ValueType,
 } from "@meridian/zones";
 import { readable } from "../../operations/child-list.ts";
@@ -29,7 +30,7 @@ export interface SharedValue {
 export async function readWhole(
   context: RecipeContext,
   value: SharedValue,
-  options: ReadOptions,
+  options: ReadOptions & Pinned,
 ): Promise<string> {
   const root = await context.client.get(value.path, options).catch(unlessMissing);
   await refuseSpread(context, value, root, options);
@@ -56,6 +57,30 @@ export async function readSpread(
 }
 
 /**
+ * The text of one child in a zone that spreads a value over children, if it exists.
+ * @throws {MeridianError} UNSUPPORTED if the value is in their parent.
+ */
+export async function readPart(
+  { client }: RecipeContext,
+  value: SharedValue,
+  child: string,
+  options: ReadOptions,
+): Promise<string | undefined> {
+  const [root, part] = await Promise.all([
+    client.get(value.path, options).catch(unlessMissing),
+    // A name that is too long for a path has never been written.
+    validatePath(child) === undefined ? client.get(child, options).catch(unlessMissing) : undefined,
+  ]);
+  if (holdsValue(value.type, root?.text ?? "")) throw misplaced(value, "whole");
+  return part?.text;
+}
+
+/** Whether a node has only the excerpt that a read with `part` has asked for. */
+export function isExcerpt({ data, stat }: NodeValue): boolean {
+  return data.byteLength < stat.dataLength;
+}
+
+/**
  * Checks the root of a value in a zone that keeps it in one znode. Only a root that has children
  * and no value costs a read.
  * @throws {MeridianError} UNSUPPORTED if the value is in those children.
@@ -66,7 +91,7 @@ export async function refuseSpread(
   root: NodeValue | undefined,
   options: ReadOptions & Pinned,
 ): Promise<void> {
-  if (root === undefined || root.stat.numChildren === 0) return;
+  if (root === undefined || root.stat.numChildren === 0 || isExcerpt(root)) return;
   if (!isUnset({ text: root.text, version: root.stat.version })) return;
   const sample = { ...options, withData: true, limit: partsSampled };
   const list = await client.children(value.path, sample).catch(unlessMissing);

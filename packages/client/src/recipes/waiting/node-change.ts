@@ -1,3 +1,4 @@
+import { isCreation } from "../../operations/creation.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import type { RecipeClient } from "../recipe-context.ts";
 
@@ -17,7 +18,7 @@ export async function untilChanged(
   await using watch = client.watch(path, { ...options, kind: "exists", withData: false });
   await watch.ready;
   const { stat } = await client.exists(path, options);
-  const { czxid, version } = seen ?? stat ?? {};
-  if (stat !== undefined && stat.czxid === czxid && stat.version === version) await watch.next();
+  const known = seen ?? stat;
+  if (known && isCreation(stat, known) && stat?.version === known.version) await watch.next();
   signal.throwIfAborted();
 }

@@ -1,5 +1,8 @@
 import { unlessMissing } from "@meridian/wire";
+import { kindOf } from "@meridian/zones";
+import type { Stat } from "../../operations/receipt.ts";
 import type { NodeValue } from "../../operations/result.ts";
+import type { NodeCondition } from "../../options.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 
@@ -22,13 +25,26 @@ export function findOwnNode(
   return readOwnNode(context, path, options).catch(unlessMissing);
 }
 
+/**
+ * The condition of a write that is based on a node. A version alone may be that of a later node at
+ * the path. In a zone that merges writes, the regions do not agree on a creation.
+ */
+export function conditionOn(
+  { router }: Pick<RecipeContext, "router">,
+  path: string,
+  stat: Stat,
+): NodeCondition {
+  const merges = ["eventual", "provisional"].includes(kindOf(router.policyOf(path)));
+  return { version: stat.version, created: merges ? undefined : stat };
+}
+
 /** Options for a read that waits only for what the client has seen of the pinned region itself. */
 export function ownHistoryOf(pinned: string | undefined): Pinned {
   return pinned === undefined ? {} : { pinned, origins: [pinned] };
 }
 
 /** What a recipe knows when it reads the base of a write that may be provisional. */
-export interface BaseOptions extends Pick<OperationOptions, "signal"> {
+export interface BaseOptions extends Pick<OperationOptions, "signal">, Pick<Pinned, "part"> {
   /** Whether a write has just been refused because the node had changed. */
   readonly isContended: boolean;
   /** Whether the base may lack writes that this client has made or seen at the home. */
@@ -43,14 +59,14 @@ export interface BaseOptions extends Pick<OperationOptions, "signal"> {
 export async function findBase(
   context: Pick<RecipeContext, "client" | "router">,
   path: string,
-  { isContended, mayBeOlder, signal }: BaseOptions,
+  { isContended, mayBeOlder, signal, part }: BaseOptions,
 ): Promise<NodeValue | undefined> {
   const { client, router } = context;
   const origins = mayBeOlder ? [] : undefined;
   const near = await client
-    .get(path, { consistency: "regional", origins, signal })
+    .get(path, { consistency: "regional", origins, signal, part })
     .catch(unlessMissing);
   // After a partition, the home lacks the region's writes until they have settled.
   if (!isContended || router.isStandingIn(path) || near?.receipt.provisional === true) return near;
-  return await findOwnNode(context, path, { signal });
+  return await findOwnNode(context, path, { signal, part });
 }

@@ -164,11 +164,11 @@ test("an arrival wakes no client, and the opening wakes each once", async () => 
   expect(total).toBeLessThanOrEqual(2 * 8);
 });
 
-test("a client that loses its session has left, for arrivals and departures", async () => {
+test("a client that loses its session has left, and a waiter arrives again", async () => {
   const scene = await recipeScene(3);
   const { fleet, path } = scene;
   const enter = (n: number): Promise<Visit> => clientOf(scene, n).doubleBarrier(path, 2).enter();
-  const given = codeOf(enter(0));
+  const first = enter(0);
   await fleet.runtime.run(200);
   expireOwner(scene, below(scene, path)[0] ?? "");
   let isIn = false;
@@ -179,8 +179,7 @@ test("a client that loses its session has left, for arrivals and departures", as
   await fleet.runtime.run(1_000);
   expect(isIn).toBe(false);
   await fleet.runtime.until(hears(scene));
-  expect(await fleet.runtime.until(given)).toBe("SESSION_EXPIRED");
-  const [visit, other] = await fleet.runtime.until(Promise.all([second, enter(2)]));
+  const [visit, other] = await fleet.runtime.until(Promise.all([second, first]));
   const leaving = visit.leave();
   await fleet.runtime.run(300);
   expireOwner(scene, other.path);

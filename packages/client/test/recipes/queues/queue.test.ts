@@ -392,7 +392,7 @@ test("an item that was taken after its caller gave up is released", async () => 
   const { fleet, path } = scene;
   const client = await fleet.client({ strictDeadlineMs: 1_000 });
   await offerAll(scene, client, path, ["a"]);
-  loseAnswer(scene, "create");
+  loseAnswer(scene, "multi");
   const given = new AbortController();
   const taking = client.queue(path).take({ signal: given.signal });
   await fleet.runtime.run(500);
@@ -420,8 +420,10 @@ test("a take ends at its deadline while it looks for a claim whose answer was lo
   const client = clientOf(scene, 0);
   await offerAll(scene, client, path, ["a"]);
   for (const server of fleet.select(isGlobal)) {
-    server.script = ({ create, get }) => {
-      return (create ?? get)?.path.endsWith("/claim") === true ? "drop" : undefined;
+    server.script = ({ multi, get }) => {
+      return (multi?.operations.at(-1)?.create ?? get)?.path.endsWith("/claim") === true
+        ? "drop"
+        : undefined;
     };
   }
   const startMs = fleet.runtime.nowMs();

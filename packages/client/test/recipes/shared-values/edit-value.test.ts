@@ -5,7 +5,7 @@ import { editValue } from "../../../src/recipes/shared-values/edit-value.ts";
 
 test("an edit that may have been made ends with UNKNOWN, also when its time is over", async () => {
   const caller = new AbortController();
-  const node = { text: "1", stat: { version: 0 } };
+  const node = { text: "1", data: Buffer.from("1"), stat: { version: 0, dataLength: 1 } };
   const context = {
     client: {
       get: () => Promise.resolve(node),

@@ -145,7 +145,7 @@ class Visitor(_message.Message):
     def __init__(self, identities: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "identity", "layout", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones", "claim_write")
+    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "identity", "layout", "part", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones", "claim_write")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
@@ -160,6 +160,7 @@ class Request(_message.Message):
     ACCEPTS_MIRROR_FIELD_NUMBER: _ClassVar[int]
     IDENTITY_FIELD_NUMBER: _ClassVar[int]
     LAYOUT_FIELD_NUMBER: _ClassVar[int]
+    PART_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     SET_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
@@ -204,6 +205,7 @@ class Request(_message.Message):
     accepts_mirror: bool
     identity: WriteIdentity
     layout: _common_pb2.ValueLayout
+    part: Part
     create: Create
     set: SetData
     delete: Delete
@@ -234,7 +236,7 @@ class Request(_message.Message):
     recall: Recall
     lease_zones: LeaseZones
     claim_write: WriteIdentity
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., identity: _Optional[_Union[WriteIdentity, _Mapping]] = ..., layout: _Optional[_Union[_common_pb2.ValueLayout, str]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ..., claim_write: _Optional[_Union[WriteIdentity, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., identity: _Optional[_Union[WriteIdentity, _Mapping]] = ..., layout: _Optional[_Union[_common_pb2.ValueLayout, str]] = ..., part: _Optional[_Union[Part, _Mapping]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ..., claim_write: _Optional[_Union[WriteIdentity, _Mapping]] = ...) -> None: ...
 
 class WriteIdentity(_message.Message):
     __slots__ = ("id", "region", "after")
@@ -417,32 +419,46 @@ class Descendants(_message.Message):
     def __init__(self, path: _Optional[str] = ..., with_bound: _Optional[bool] = ...) -> None: ...
 
 class SetData(_message.Message):
-    __slots__ = ("path", "data", "version", "is_null")
+    __slots__ = ("path", "data", "version", "is_null", "created")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     IS_NULL_FIELD_NUMBER: _ClassVar[int]
+    CREATED_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
     version: int
     is_null: bool
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., version: _Optional[int] = ..., is_null: _Optional[bool] = ...) -> None: ...
+    created: Creation
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., version: _Optional[int] = ..., is_null: _Optional[bool] = ..., created: _Optional[_Union[Creation, _Mapping]] = ...) -> None: ...
 
 class Delete(_message.Message):
-    __slots__ = ("path", "version")
+    __slots__ = ("path", "version", "created")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    CREATED_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ...) -> None: ...
+    created: Creation
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., created: _Optional[_Union[Creation, _Mapping]] = ...) -> None: ...
+
+class Creation(_message.Message):
+    __slots__ = ("czxid", "ctime_ms")
+    CZXID_FIELD_NUMBER: _ClassVar[int]
+    CTIME_MS_FIELD_NUMBER: _ClassVar[int]
+    czxid: int
+    ctime_ms: int
+    def __init__(self, czxid: _Optional[int] = ..., ctime_ms: _Optional[int] = ...) -> None: ...
 
 class Check(_message.Message):
-    __slots__ = ("path", "version")
+    __slots__ = ("path", "version", "created")
     PATH_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
+    CREATED_FIELD_NUMBER: _ClassVar[int]
     path: str
     version: int
-    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ...) -> None: ...
+    created: Creation
+    def __init__(self, path: _Optional[str] = ..., version: _Optional[int] = ..., created: _Optional[_Union[Creation, _Mapping]] = ...) -> None: ...
 
 class Multi(_message.Message):
     __slots__ = ("operations",)
@@ -472,6 +488,14 @@ class Base(_message.Message):
     data: bytes
     def __init__(self, data: _Optional[bytes] = ...) -> None: ...
 
+class Part(_message.Message):
+    __slots__ = ("name", "version")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    version: int
+    def __init__(self, name: _Optional[str] = ..., version: _Optional[int] = ...) -> None: ...
+
 class Get(_message.Message):
     __slots__ = ("path", "with_state")
     PATH_FIELD_NUMBER: _ClassVar[int]
@@ -487,7 +511,7 @@ class Exists(_message.Message):
     def __init__(self, path: _Optional[str] = ...) -> None: ...
 
 class Children(_message.Message):
-    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole", "at_template", "queue")
+    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole", "at_template", "queue", "only_leaves")
     PATH_FIELD_NUMBER: _ClassVar[int]
     WITH_STATS_FIELD_NUMBER: _ClassVar[int]
     WITH_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -496,6 +520,7 @@ class Children(_message.Message):
     IS_WHOLE_FIELD_NUMBER: _ClassVar[int]
     AT_TEMPLATE_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
+    ONLY_LEAVES_FIELD_NUMBER: _ClassVar[int]
     path: str
     with_stats: bool
     with_data: bool
@@ -504,7 +529,8 @@ class Children(_message.Message):
     is_whole: bool
     at_template: str
     queue: QueueQuery
-    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ..., at_template: _Optional[str] = ..., queue: _Optional[_Union[QueueQuery, _Mapping]] = ...) -> None: ...
+    only_leaves: bool
+    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ..., at_template: _Optional[str] = ..., queue: _Optional[_Union[QueueQuery, _Mapping]] = ..., only_leaves: _Optional[bool] = ...) -> None: ...
 
 class QueueQuery(_message.Message):
     __slots__ = ("name_prefix",)
