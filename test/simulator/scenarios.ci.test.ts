@@ -1,5 +1,6 @@
 /** The first seeds of further scenarios. `seeds.slow.test.ts` runs more, of all scenarios. */
 import { expect, test } from "vitest";
+import { applications } from "./applications/applications.ts";
 import { backends } from "./backends/backends.ts";
 import { settings } from "./core/settings.ts";
 import { hierarchy } from "./hierarchy/hierarchy.ts";
@@ -13,6 +14,7 @@ const seedsOf: readonly (readonly [Scenario, number])[] = [
   [hierarchy, 1],
   [settings, 2],
   [recipes, 1],
+  [applications, 2],
   [residency, 1],
   [localReads, 2],
   [backends, 4],

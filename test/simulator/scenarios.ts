@@ -8,6 +8,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["settings", async () => (await import("./core/settings.ts")).settings],
   ["platform", async () => (await import("./platform/platform.ts")).platform],
   ["recipes", async () => (await import("./recipes/recipes.ts")).recipes],
+  ["applications", async () => (await import("./applications/applications.ts")).applications],
   ["writers", async () => (await import("./writers/writers.ts")).writers],
   ["residency", async () => (await import("./residency/residency.ts")).residency],
   ["homes", async () => (await import("./homes/homes.ts")).homes],

@@ -10,6 +10,7 @@ const counts = {
   settings: 20,
   platform: 4,
   recipes: 4,
+  applications: 10,
   writers: 4,
   residency: 4,
   homes: 4,

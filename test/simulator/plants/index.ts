@@ -1,4 +1,5 @@
 import type { Plant } from "../plant.ts";
+import { applicationPlants } from "./applications.ts";
 import { backendPlants } from "./backends.ts";
 import { backupPlants } from "./backups.ts";
 import { callPlants } from "./calls.ts";
@@ -30,6 +31,7 @@ export const plants: readonly Plant[] = [
   ...platformPlants,
   ...copyPlants,
   ...recipePlants,
+  ...applicationPlants,
   ...writerPlants,
   ...residencyPlants,
   ...homePlants,

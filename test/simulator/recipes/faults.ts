@@ -19,6 +19,7 @@ type Fault = (target: Target, atMs: number) => readonly Deed[];
 const faults: readonly (readonly [number, Fault])[] = [
   [5, clientStop],
   [4, clientCut],
+  [3, clientDeaf],
   [3, leaderCrash],
   [2, leaderStop],
   [2, regionLoss],
@@ -72,6 +73,21 @@ function clientCut({ tiers, processes, counter, chance }: Target, atMs: number):
     nextMs += forMs + between(chance, 50, 800);
   }
   return deeds;
+}
+
+/** A client's requests arrive, but their answers do not. */
+function clientDeaf({ tiers, processes, counter, chance }: Target, atMs: number): readonly Deed[] {
+  const { name } = oneOf(chance, processes);
+  const servers = [...tiers.groups.values()].flatMap(({ names }) => names);
+  const forMs = between(chance, 500, 8_000);
+  const run = (): void => {
+    tiers.cut(servers, [name], true);
+    counter.count("swallowedAnswers");
+  };
+  return [
+    { atMs, text: `${name} hears nothing for ${forMs} ms`, run },
+    { atMs: atMs + forMs, text: `${name} hears`, run: () => tiers.cut(servers, [name], false) },
+  ];
 }
 
 function leaderCrash({ tiers, counter, chance }: Target, atMs: number): readonly Deed[] {
