@@ -44,8 +44,8 @@ test("an item whose claim is deleted is lost, and cannot be acknowledged", async
   await client.delete(`${former.path}/claim`);
   const present = await queue.take();
   await expect(former.ack()).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-  if (!former.lost.aborted) await once(former.lost, "abort");
-  await present.ack();
+  expect([former.lost.aborted, former.isHeld]).toEqual([true, false]);
+  await Promise.all([present.ack(), present.ack()]);
   expect([await queue.size(), present.lost.aborted]).toEqual([0, false]);
 });
 
@@ -65,6 +65,42 @@ test("consumers wait, read the clock and take at a quota that is full", async ()
   expect((await cluster.run(["quota", "set", path, "--nodes", "1"])).code).toBe(0);
   await (await client.delayQueue(path).take({ deadlineMs: 20_000 })).ack();
   expect(await client.delayQueue(path).tryTake()).toBeUndefined();
+});
+
+test("a member outlasts a refused update, and returns when its quota has room", async () => {
+  const path = fresh();
+  await using own = await client.membership(path).join({ name: "a", data: "small" });
+  const texts = async () => (await client.membership(path).members(strict)).map((it) => it.text);
+  await cluster.run(["quota", "set", path, "--bytes", "500"]);
+  await expect(own.setData("x".repeat(500))).rejects.toMatchObject({ code: "QUOTA_EXCEEDED" });
+  await expect(own.setData("x".repeat(2 << 20))).rejects.toMatchObject({ code: "TOO_LARGE" });
+  expect([own.isPresent, await texts()]).toEqual([true, ["small"]]);
+  await own.setData("next");
+  await cluster.run(["quota", "set", path, "--nodes", "1"]);
+  await client.delete(own.path);
+  await cluster.run(["quota", "rm", path]);
+  await expect.poll(texts, { timeout: 10_000 }).toEqual(["next"]);
+});
+
+test("an instance has neither refused nor reused metadata", async () => {
+  const [discovery, metadata] = [client.discovery(fresh()), { build: "1" }];
+  await using own = await discovery.register({ service: "web", address: "a", port: 1, metadata });
+  metadata.build = "2";
+  const large = own.update({ metadata: { build: "x".repeat(2 << 20) } });
+  await expect(large).rejects.toMatchObject({ code: "TOO_LARGE" });
+  await own.report("down");
+  const stored: unknown = JSON.parse((await client.get(own.path, strict)).text);
+  expect(stored).toMatchObject({ health: "down", metadata: { build: "1" } });
+});
+
+test("a visit does not wait for the arrivals of a barrier that was made again", async () => {
+  const barrier = client.doubleBarrier(fresh(), 2);
+  const visits = await Promise.all([barrier.enter(), barrier.enter()]);
+  await client.delete(barrier.path, { recursive: true });
+  const later = barrier.enter();
+  await expect.poll(async () => (await client.exists(barrier.path)).exists).toBe(true);
+  await Promise.all(visits.map((visit) => visit.leave({ deadlineMs: 5_000 })));
+  await Promise.all((await Promise.all([later, barrier.enter()])).map((it) => it.leave()));
 });
 
 test("a closed producer leaves no record", async () => {

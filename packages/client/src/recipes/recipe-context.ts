@@ -23,7 +23,7 @@ import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Scope } from "../scope.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
-import type { PathTurns } from "./membership/path-turns.ts";
+import type { PathTurns } from "./waiting/path-turns.ts";
 
 /** The operations of a client that recipes are built from. `Meridian` implements this interface. */
 export interface RecipeClient {
@@ -96,7 +96,7 @@ export interface RenewingSessions {
    * @throws {MeridianError} SESSION_EXPIRED when the first client has been closed.
    */
   readonly context: RecipeContext;
-  /** The paths of the ephemeral znodes that its recipes maintain. */
+  /** For the ephemeral znodes that its recipes maintain. Their owner is the same session. */
   readonly turns: PathTurns;
   /** Whether a retry of the step may succeed, possibly in the next session. */
   isPassing(error: unknown): boolean;

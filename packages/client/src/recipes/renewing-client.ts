@@ -1,7 +1,7 @@
 import { hasCode } from "@meridian/wire";
 import { closed } from "../connection/request-error.ts";
 import type { UnreleasedSession } from "../sessions/session.ts";
-import { PathTurns } from "./membership/path-turns.ts";
+import { PathTurns } from "./waiting/path-turns.ts";
 import type { RecipeContext, RenewingSessions } from "./recipe-context.ts";
 import { mayPass } from "./waiting/retry.ts";
 

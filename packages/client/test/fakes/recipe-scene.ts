@@ -84,3 +84,18 @@ function counting(channel: ClientChannel, woken: { count: number }): ClientChann
       }),
   };
 }
+
+/**
+ * Applies the next write of the given kind, and drops its response for as long as the client waits.
+ */
+export function loseAnswer({ fleet }: RecipeScene, kind: "create" | "set" | "multi"): void {
+  let isDone = false;
+  for (const server of fleet.select(isGlobal)) {
+    server.script = (request) => {
+      if (request[kind] === undefined || isDone) return undefined;
+      isDone = true;
+      fleet.cluster("global").apply(server.lastSession, request.sequence, request);
+      return "drop";
+    };
+  }
+}

@@ -2,7 +2,7 @@
 import { MeridianError } from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import type { Meridian } from "../../src/client.ts";
-import { clientOf, recipeScene } from "../fakes/recipe-scene.ts";
+import { clientOf, loseAnswer, recipeScene } from "../fakes/recipe-scene.ts";
 import { codeOf, isGlobal } from "../fakes/scene.ts";
 
 const strict = { consistency: "strict" } as const;
@@ -76,6 +76,45 @@ test.for(Object.entries(cases))("a %s does not undo a later write", async ([, ow
 
 test.for(Object.entries(cases))("a %s that is found stored resolves", async ([, own]) => {
   expect(await inDoubt(own, (write) => write())).toEqual({ code: "none", isDone: true });
+});
+
+test.for([
+  ["offer", "multi", (it: Meridian) => it.queue(path).offer("job")],
+  ["addition", "create", (it: Meridian) => it.counter(path).add(1)],
+] as const)("a first %s is not repeated after its path was deleted", async ([, kind, call]) => {
+  const scene = await recipeScene(1);
+  const { fleet } = scene;
+  const [client, operator] = [await fleet.client({ strictDeadlineMs: 1_000 }), clientOf(scene, 0)];
+  await fleet.runtime.until(client.counter("/locks/other").add(1));
+  loseAnswer(scene, kind);
+  const code = codeOf(call(client));
+  await fleet.runtime.run(500);
+  await fleet.runtime.until(operator.delete(path, { recursive: true }));
+  expect(await fleet.runtime.until(code)).toBe("UNKNOWN");
+  expect((await fleet.runtime.until(operator.exists(path, strict))).exists).toBe(false);
+});
+
+test("an addition is not repeated after a plain write has dropped its mark", async () => {
+  const scene = await recipeScene(1);
+  const { fleet } = scene;
+  const [client, other] = [await fleet.client({ strictDeadlineMs: 1_000 }), clientOf(scene, 0)];
+  await fleet.runtime.until(client.counter(path).add(1));
+  loseAnswer(scene, "set");
+  const code = codeOf(client.counter(path).add(10));
+  await fleet.runtime.run(500);
+  await fleet.runtime.until(other.set(path, "111"));
+  expect(await fleet.runtime.until(code)).toBe("UNKNOWN");
+  expect(await fleet.runtime.until(other.counter(path).get(strict))).toBe(111);
+});
+
+test("a client's overlapping changes of a map take effect in their order", async () => {
+  const scene = await recipeScene(1);
+  const { runtime } = scene.fleet;
+  const map = clientOf(scene, 0).replicatedMap(path);
+  await runtime.until(map.set("kept", 1));
+  const calls = [map.set("gone", 1), map.delete("gone"), map.set("kept", 2), map.set("kept", 1)];
+  await runtime.until(Promise.all(calls));
+  expect(await runtime.until(map.entries(strict))).toEqual(new Map([["kept", 1]]));
 });
 
 test("a lost edit is repeated while its znode is unchanged", async () => {

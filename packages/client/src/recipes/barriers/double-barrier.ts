@@ -1,6 +1,7 @@
-import { hasCode, MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
 import { closed } from "../../connection/request-error.ts";
+import { type Creation, creationOf, isCreation } from "../../operations/creation.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { Child } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -65,24 +66,27 @@ export class DoubleBarrier extends Recipe {
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     const data = dataBytes(options.data ?? "");
-    let former: HeldNode | undefined;
+    let former: Arrival | undefined;
     const outcome = await throughLosses(this.context, signal, async () => {
       // The others may have counted this client, and no further round may ever come.
-      if (former !== undefined && (await this.#hasAdmitted(former, signal))) return former.gone();
-      former = await new Contender(this.context, "double-barrier", this.path).enter(data, signal);
+      if (former !== undefined && (await this.#hasAdmitted(former, signal)))
+        return former.own.gone();
+      const comer = new Contender(this.context, "double-barrier", this.path);
+      former = { own: await comer.enter(data, signal) };
       return await this.#visit(former, signal);
     });
     if (outcome instanceof Visit) return outcome;
     throw outcome;
   }
 
-  async #visit(own: HeldNode, signal: AbortSignal): Promise<Visit> {
+  async #visit(arrival: Arrival, signal: AbortSignal): Promise<Visit> {
+    const { own } = arrival;
     const stop = AbortSignal.any([signal, own.lost]);
     own.watchOver();
     try {
-      const upTo = await untilDone(this.context, stop, () => this.#untilOpen(own, stop));
+      const upTo = await untilDone(this.context, stop, () => this.#untilOpen(arrival, stop));
       if (!own.isAlive) throw own.gone();
-      return new Visit(this.context, own, upTo);
+      return new Visit(this.context, arrival, upTo);
     } catch (error) {
       void own.remove();
       throw error === own.lost.reason && hasCode(error, "NO_NODE") ? own.gone() : error;
@@ -90,24 +94,25 @@ export class DoubleBarrier extends Recipe {
   }
 
   /** Whether the barrier in which a place was lost has opened for its number. */
-  async #hasAdmitted(place: HeldNode, signal: AbortSignal): Promise<boolean> {
+  async #hasAdmitted({ own, barrier }: Arrival, signal: AbortSignal): Promise<boolean> {
     const { stat } = await this.client.exists(this.path, { consistency: "strict", signal });
-    if (stat === undefined || stat.ctimeMs > place.created.ctimeMs) return false;
-    return (await this.#opened(signal)).upTo >= arrivalNumber(place.path);
+    if (stat === undefined || (barrier !== undefined && !isCreation(stat, barrier))) return false;
+    return (await this.#opened(signal)).upTo >= arrivalNumber(own.path);
   }
 
   /**
    * Resolves with the highest sequence number that may enter, once this client is among those
    * admitted.
    */
-  async #untilOpen(own: HeldNode, signal: AbortSignal): Promise<number> {
+  async #untilOpen(arrival: Arrival, signal: AbortSignal): Promise<number> {
+    const { own } = arrival;
     const number = arrivalNumber(own.path);
     const options = { kind: "persistent", consistency: "strict", signal } as const;
     // Watch only the stored number, not the arrivals, because the client that completes a round
     // detects this on its own.
     await using watch = this.client.watch(this.#opening, options);
     await watch.ready;
-    let upTo = await this.#openIfComplete(own, signal);
+    let upTo = await this.#openIfComplete(arrival, signal);
     while (upTo < number) {
       const { done, value } = await watch.next();
       signal.throwIfAborted();
@@ -121,11 +126,15 @@ export class DoubleBarrier extends Recipe {
   }
 
   /** Opens the barrier if the round is complete. Returns the highest number that may enter. */
-  async #openIfComplete(own: HeldNode, signal: AbortSignal): Promise<number> {
+  async #openIfComplete(arrival: Arrival, signal: AbortSignal): Promise<number> {
+    const { own } = arrival;
     const options = { consistency: "strict", withStats: true, signal } as const;
     for (;;) {
       const opened = await this.#opened(signal);
-      const { children, isMixed } = await this.client.children(this.path, options);
+      const list = await this.client.children(this.path, options).catch(unlessMissing);
+      if (list === undefined) throw own.gone();
+      const { children, isMixed, stat } = list;
+      arrival.barrier ??= creationOf(stat);
       // A mixed list may have gaps among the later arrivals, which count for themselves.
       const last = isMixed ? arrivalNumber(own.path) : Infinity;
       const waiting = visitorsIn(children).filter(
@@ -179,13 +188,15 @@ export class Visit {
   readonly #client: RecipeClient;
   readonly #context: RecipeContext;
   readonly #own: HeldNode;
+  readonly #barrier: Creation | undefined;
   readonly #upTo: number;
 
   /** Use `DoubleBarrier.enter` instead of calling this constructor. */
-  constructor(context: RecipeContext, own: HeldNode, upTo: number) {
+  constructor(context: RecipeContext, { own, barrier }: Arrival, upTo: number) {
     this.#client = context.client;
     this.#context = context;
     this.#own = own;
+    this.#barrier = barrier;
     this.#upTo = upTo;
     this.path = own.path;
     this.lost = own.lost;
@@ -243,13 +254,22 @@ export class Visit {
   async #visitors(queue: string, signal: AbortSignal): Promise<readonly Visitor[]> {
     try {
       const options = { consistency: "strict", withStats: true, signal } as const;
-      const { children } = await this.#client.children(queue, options);
+      const { children, stat } = await this.#client.children(queue, options);
+      // A barrier that was made again numbers its arrivals anew.
+      if (this.#barrier !== undefined && !isCreation(stat, this.#barrier)) return [];
       return visitorsIn(children).filter(({ number }) => number <= this.#upTo);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;
     }
   }
+}
+
+/** A client's znode in a barrier. */
+interface Arrival {
+  readonly own: HeldNode;
+  /** The barrier's own znode, once the client has read it. */
+  barrier?: Creation;
 }
 
 /** The highest number that may enter, and the version of the node that stores it. */

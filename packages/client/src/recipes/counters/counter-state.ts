@@ -74,16 +74,18 @@ export class CounterState {
     return new CounterState(value, marks);
   }
 
-  /**
-   * Returns the version that a write produced, or "not done" if it was not applied. Returns
-   * undefined if the outcome cannot be determined because too many clients have written since then.
-   */
-  fateOf(writer: string, operation: number, fromVersion: number): number | "not done" | undefined {
+  /** The version that a write has produced, if its mark is here. */
+  versionOf(writer: string, operation: number): number | undefined {
     const mark = this.#marks.get(writer);
-    if (mark?.operation === operation) return mark.version;
-    // Marks are in write order, so if an older mark remains, this write's would too.
+    return mark?.operation === operation ? mark.version : undefined;
+  }
+
+  /**
+   * Whether a write would have left its mark here, had it produced `version`. Newer marks push the
+   * oldest out, and a plain write may drop them all. So a mark must remain that is no newer.
+   */
+  wouldShow(version: number): boolean {
     const [oldest] = this.#marks.values();
-    const isComplete = this.#marks.size < marksMax || (oldest?.version ?? 0) <= fromVersion;
-    return isComplete ? "not done" : undefined;
+    return oldest !== undefined && oldest.version <= version;
   }
 }

@@ -199,7 +199,7 @@ export class CounterWriter {
       }
     }
     throw unknownFate(
-      "its region is lost, all callers canceled it, or too many others have counted since",
+      "its region is lost, all callers canceled it, or the counter has no trace of it",
     );
   }
 
@@ -253,15 +253,19 @@ export class CounterWriter {
     { state, stat }: Base,
     operation: number,
   ): Outcomes | "untellable" | undefined {
-    const [first] = attempts;
-    if (first === undefined) return undefined;
+    const last = attempts.at(-1);
+    if (last === undefined) return undefined;
     // The zone has got the policy `counter` since, and its nodes have no marks.
     if (this.#isPlain) return "untellable";
     // If the node was recreated, there is no way to tell whether the attempt was counted.
     if (attempts.some(({ created }) => created && !isCreation(stat, created))) return "untellable";
-    const fate = state.fateOf(this.#writer, operation, first.version - 1);
-    if (fate === "not done") return undefined;
-    return attempts.find(({ version }) => version === fate)?.outcomes ?? "untellable";
+    const done = state.versionOf(this.#writer, operation);
+    if (done !== undefined)
+      return attempts.find(({ version }) => version === done)?.outcomes ?? "untellable";
+    // A node that the attempt has created may have been deleted since, and its mark with it.
+    if (last.created === undefined) return "untellable";
+    const isUnchanged = stat?.version === last.version - 1;
+    return isUnchanged || state.wouldShow(last.version) ? undefined : "untellable";
   }
 
   /**

@@ -133,7 +133,7 @@ export class Discovery extends Recipe<RenewingContext> {
       throw new MeridianError("BAD_ARGUMENTS", "healthTtlMs must be positive");
     }
     const { region } = this.client;
-    return { service, id, address, port, region, zone, health, metadata };
+    return { service, id, address, port, region, zone, health, metadata: { ...metadata } };
   }
 }
 

@@ -1,4 +1,4 @@
-import type { MeridianError } from "@meridian/wire";
+import { hasCode, type MeridianError } from "@meridian/wire";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import { pause } from "../../runtime.ts";
@@ -86,10 +86,17 @@ export class ServiceRegistration implements AsyncDisposable {
     const { health = this.#instance.health, metadata = this.#instance.metadata } = update;
     const isSame = health === this.#instance.health && update.metadata === undefined;
     const wasOverdue = this.#isOverdue;
-    this.#instance = { ...this.#instance, health, metadata };
+    const before = this.#instance;
+    const after = { ...before, health, metadata: { ...metadata } };
+    this.#instance = after;
     if (update.health !== undefined) this.#watchHealth();
     if (isSame && !wasOverdue && this.#node.isStored) return;
-    await this.#store(options);
+    await this.#store(options).catch((error: unknown) => {
+      // After a deadline or an abort, the update is still stored later.
+      const isRefused = !hasCode(error, "DEADLINE") && error !== options.signal?.reason;
+      if (isRefused && this.#instance === after) this.#instance = before;
+      throw error;
+    });
   }
 
   /**

@@ -1,4 +1,5 @@
-import { hasCode, MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessExists } from "@meridian/wire";
+import { failUnsent } from "../../connection/request-error.ts";
 import { MultiError } from "../../operations/result.ts";
 import type { MultiOperation } from "../../options.ts";
 import { Withdrawal } from "../../routing/submission.ts";
@@ -172,20 +173,22 @@ export class ExactlyOnceWriter {
     isUnknown: boolean,
     obstacle: () => string | undefined,
   ): Promise<void> {
+    if (this.#version < 0) await this.#createRecord(jobs, obstacle);
     const drafts: MultiOperation[] = [];
     for (const { write } of jobs) drafts.push(...(await write.draft()));
     if (jobs.length === 0 || !jobs.every(isOpen)) throw new Withdrawal();
     const signal = beginAttempts(jobs, isUnknown, obstacle);
-    await this.#renewing.context.client.multi([...drafts, this.#count()], { signal });
+    const count = { kind: "set", path: this.#record, data: "", version: this.#version } as const;
+    await this.#renewing.context.client.multi([...drafts, count], { signal });
     this.#version += 1;
   }
 
   #mayRepeat(error: unknown, isUnknown: boolean, jobs: readonly Job[]): boolean {
     if (isUnknown && needsAcks(this.#renewing.context, this.#folder)) return false;
     if (this.#renewing.isPassing(error)) return true;
-    if (isOfRecord(error, "NODE_EXISTS", "BAD_VERSION")) return isUnknown;
+    if (isOfRecord(error, "BAD_VERSION")) return isUnknown;
     if (isOfRecord(error, "NO_NODE")) {
-      // The record has expired, because it was not written within its TTL.
+      // The record has expired, or an operator has deleted it.
       if (!isUnknown) this.#forget();
       return !isUnknown;
     }
@@ -193,26 +196,26 @@ export class ExactlyOnceWriter {
     return isConditional && hasCode(error, "BAD_VERSION", "NODE_EXISTS");
   }
 
-  /** Returns the multi operation that increments the record's version. */
-  #count(): MultiOperation {
-    if (this.#version >= 0) {
-      return { kind: "set", path: this.#record, data: "", version: this.#version };
-    }
-    if (this.#record === "") {
-      const { runtime } = this.#renewing.context;
-      const name = Buffer.from(runtime.randomBytes(16)).toString("hex");
-      this.#record = `${this.#folder}/${name}`;
-    }
-    return { kind: "create", path: this.#record, ttlMs: recordTtlMs, parents: true };
+  /**
+   * The record exists before the first write. Otherwise its absence could mean that the write was
+   * not applied, or that an operator has since deleted both.
+   */
+  async #createRecord(jobs: readonly Job[], obstacle: () => string | undefined): Promise<void> {
+    const { client, runtime } = this.#renewing.context;
+    for (const { pending } of jobs) pending.explainBy(obstacle);
+    this.#record ||= `${this.#folder}/${Buffer.from(runtime.randomBytes(16)).toString("hex")}`;
+    const options = { ttlMs: recordTtlMs, parents: true };
+    await client.create(this.#record, "", options).catch(unlessExists).catch(failUnsent);
+    this.#version = 0;
   }
 
   /** Determines whether a write was applied. The check is ordered after the write. */
   async #fate(): Promise<"done" | "not done" | "untellable"> {
     const { client } = this.#renewing.context;
     const { stat } = await client.exists(this.#record, { consistency: "strict" });
-    const version = stat?.version ?? -1;
+    const version = stat?.version;
     if (version === this.#version) return "not done";
-    // Any other version means that another client has changed the record.
+    // Any other version means that another client has changed or deleted the record.
     if (version !== this.#version + 1) return "untellable";
     this.#version = version;
     return "done";

@@ -1,5 +1,6 @@
 import { CounterWriter } from "../counters/counter-writer.ts";
 import type { RenewingContext, RenewingSessions } from "../recipe-context.ts";
+import { PathTurns } from "../waiting/path-turns.ts";
 import { ExactlyOnceWriter } from "./exactly-once-writer.ts";
 
 /** The context of a recipe that writes exactly once. */
@@ -22,6 +23,8 @@ interface Entry {
  * share a writer and are therefore ordered.
  */
 export class SharedWriters {
+  /** Orders the updates of a set or a map, each of which reads before it writes. */
+  readonly edits: PathTurns = new PathTurns();
   readonly #renewing: RenewingSessions;
   readonly #counters = new Map<string, CounterWriter>();
   readonly #writers = new Map<string, ExactlyOnceWriter>();

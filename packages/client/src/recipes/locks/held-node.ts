@@ -59,7 +59,7 @@ export class HeldNode {
   /** Has this node while the application holds it. */
   #holds: Holds | undefined;
   #cancelWatch: (() => void) | undefined;
-  /** The end of all calls of `leaveBy`. */
+  /** The end of the last `leaveBy`. */
   #leaving: Promise<unknown> | undefined;
   #isLeft = false;
   #isDeleted = false;
@@ -146,7 +146,7 @@ export class HeldNode {
   /** Runs a write that deletes the node together with others. That deletion is no loss. */
   async leaveBy(write: () => Promise<void>): Promise<void> {
     const left = write().then(() => this.leave());
-    this.#leaving = Promise.allSettled([this.#leaving, left]);
+    this.#leaving = Promise.allSettled([left]);
     await left;
   }
 
@@ -271,7 +271,11 @@ export class HeldNode {
       }
     }
     await this.#leaving;
-    if (signal.aborted) return;
+    if (!signal.aborted) this.noteDeleted();
+  }
+
+  /** Records that another client has deleted the node. */
+  noteDeleted(): void {
     this.#lose(new MeridianError("NO_NODE", `another client has deleted ${this.path}`));
   }
 

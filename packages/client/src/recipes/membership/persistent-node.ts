@@ -3,6 +3,7 @@ import type { ClientPipeline } from "../../connection/pipeline.ts";
 import { type Creation, creationOf, isCreation } from "../../operations/creation.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
+import type { Written } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { CreateModeName } from "../../options.ts";
@@ -74,6 +75,9 @@ export class PersistentNode implements AsyncDisposable {
   #waiters: Waiter[] = [];
   #listeners = new Set<(isPresent: boolean) => void>();
   #data: Uint8Array;
+  /** The data that the servers last took, and that of the last write. */
+  #accepted: Uint8Array | undefined;
+  #tried: { readonly data: Uint8Array; readonly generation: number } | undefined;
   /** Generations of the latest data and of the data stored in the node. */
   #generation = 1;
   #stored = 0;
@@ -142,7 +146,7 @@ export class PersistentNode implements AsyncDisposable {
 
   /** The data that the znode should have. */
   get data(): Uint8Array {
-    return this.#data;
+    return dataBytes(this.#data);
   }
 
   /**
@@ -157,7 +161,8 @@ export class PersistentNode implements AsyncDisposable {
    * Changes the data. Resolves when it is stored. A later call supersedes data that has not been
    * stored yet.
    * @throws {MeridianError} DEADLINE after `deadlineMs`, with the hint "pending". Like `signal`, it
-   * ends only the wait: the data is still stored as soon as possible.
+   * ends only the wait: the data is still stored as soon as possible. After a refusal, such as
+   * QUOTA_EXCEEDED, the znode keeps its data.
    */
   async setData(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
@@ -222,17 +227,13 @@ export class PersistentNode implements AsyncDisposable {
 
   /** Waits for the client's earlier nodes at this path, whose znode it would take for its own. */
   async #runInTurn(): Promise<void> {
-    const { begun, end } = this.#renewing.turns.take(this.#base);
-    try {
-      const hasBegun = await endingWith(this.#stop.signal, begun).then(
-        () => true,
-        () => false,
-      );
-      if (hasBegun) await this.#run();
-      else this.#giveUp();
-    } finally {
-      end();
-    }
+    using turn = this.#renewing.turns.take(this.#base);
+    const hasBegun = await endingWith(this.#stop.signal, turn.begun).then(
+      () => true,
+      () => false,
+    );
+    if (hasBegun) await this.#run();
+    else this.#giveUp();
   }
 
   async #run(): Promise<void> {
@@ -248,7 +249,7 @@ export class PersistentNode implements AsyncDisposable {
       } catch (error) {
         if (signal.aborted) break;
         if (this.#rouse.signal.aborted) continue;
-        if (!this.#isPassing(error)) {
+        if (!this.#isPassing(error) && !this.#outlasts(error as Error)) {
           this.#fail(error as Error);
           break;
         }
@@ -264,6 +265,38 @@ export class PersistentNode implements AsyncDisposable {
     return isMet || this.#renewing.isPassing(error);
   }
 
+  /**
+   * Whether a node that has existed goes on after a refusal. New data is then withdrawn, and the
+   * former data waits for room in a quota.
+   */
+  #outlasts(refusal: Error): boolean {
+    const accepted = this.#accepted;
+    if (accepted === undefined) return false;
+    const { data = accepted, generation = 0 } = this.#tried ?? {};
+    this.#tried = undefined;
+    if (data === accepted) return hasCode(refusal, "QUOTA_EXCEEDED");
+    for (const { reject } of this.#takeWaiters(generation)) reject(refusal);
+    if (generation === this.#generation) this.#data = accepted;
+    return true;
+  }
+
+  /** Writes the latest data. */
+  async #write(write: (data: Uint8Array) => Promise<Written>): Promise<Written> {
+    const data = this.#data;
+    this.#tried = { data, generation: this.#generation };
+    const written = await write(data);
+    this.#tried = undefined;
+    this.#accepted = data;
+    return written;
+  }
+
+  /** Removes and returns the waiters for a generation or an earlier one. */
+  #takeWaiters(upTo: number): readonly Waiter[] {
+    const taken = this.#waiters.filter(({ generation }) => generation <= upTo);
+    this.#waiters = this.#waiters.filter(({ generation }) => generation > upTo);
+    return taken;
+  }
+
   /** Returns the node, finding or creating it if necessary. */
   async #hold(signal: AbortSignal): Promise<Held> {
     if (this.#held !== undefined) return this.#held;
@@ -273,7 +306,7 @@ export class PersistentNode implements AsyncDisposable {
     const options = { mode: this.#mode, parents: true, signal };
     const path = this.#isSequential ? this.#base + this.#mark : this.#base;
     try {
-      const made = await this.#client.create(path, this.#data, options);
+      const made = await this.#write((data) => this.#client.create(path, data, options));
       return this.#take(made.path, made.stat, generation);
     } catch (error) {
       // If this client's own create succeeded but the response was lost, `#find` returns that node.
@@ -329,19 +362,19 @@ export class PersistentNode implements AsyncDisposable {
       const generation = this.#generation;
       try {
         const { path, created, version } = held;
-        const { stat } = await this.#client.set(path, this.#data, { version, created, signal });
+        const { stat } = await this.#write((data) => {
+          return this.#client.set(path, data, { version, created, signal });
+        });
         held.version = stat.version;
         this.#stored = generation;
       } catch (error) {
         // The version or the outcome is unknown, so the node must be read again.
         if (hasCode(error, "NO_NODE")) this.#lose();
-        this.#held = undefined;
+        if (this.#isPassing(error)) this.#held = undefined;
         throw error;
       }
     }
-    const [done, open] = split(this.#waiters, ({ generation }) => generation <= this.#stored);
-    this.#waiters = open;
-    for (const waiter of done) waiter.resolve();
+    for (const { resolve } of this.#takeWaiters(this.#stored)) resolve();
   }
 
   /** Resolves when the node has disappeared. Rejects if the loop is woken for other work. */
@@ -426,10 +459,6 @@ export class PersistentNode implements AsyncDisposable {
       this.#waiters.push({ generation, resolve, reject });
     });
   }
-}
-
-function split<T>(all: readonly T[], isFirst: (one: T) => boolean): readonly [T[], T[]] {
-  return [all.filter((one) => isFirst(one)), all.filter((one) => !isFirst(one))];
 }
 
 function closed(path: string): MeridianError {

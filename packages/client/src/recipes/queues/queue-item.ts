@@ -30,6 +30,9 @@ export class QueueItem implements AsyncDisposable {
   readonly #created: Creation;
   #isOver = false;
   #isDone = false;
+  /** Whether an acknowledgement may have been applied without an answer. */
+  #isTried = false;
+  #acking: Promise<void> | undefined;
 
   /** Use the methods of a queue instead of calling this constructor. */
   constructor(renewing: RenewingSessions, { path, data, stat }: NodeValue, claim: HeldNode) {
@@ -72,7 +75,9 @@ export class QueueItem implements AsyncDisposable {
    */
   async ack(): Promise<void> {
     if (this.#isDone) return;
-    await this.#claim.leaveBy(() => this.#delete());
+    // A second attempt beside the first would take the first one's success for a loss.
+    this.#acking ??= this.#claim.leaveBy(() => this.#delete());
+    await this.#acking.finally(() => (this.#acking = undefined));
     this.#isOver = true;
     this.#isDone = true;
   }
@@ -81,10 +86,9 @@ export class QueueItem implements AsyncDisposable {
     const { context } = this.#renewing;
     const { client } = context;
     const backoff = new Backoff(context.runtime);
-    let isTried = false;
     for (;;) {
       // After a forward clock jump the lease is uncertain, so let the servers decide.
-      if (this.#isOver || !this.#claim.mayLive) throw this.#gone(isTried);
+      if (this.#isOver || !this.#claim.mayLive) throw this.#gone();
       try {
         await client.multi(
           [
@@ -95,9 +99,12 @@ export class QueueItem implements AsyncDisposable {
         );
         return;
       } catch (error) {
-        if (hasCode(error, "NO_NODE") && isTried && (await this.#isProvenDone())) return;
-        if (hasCode(error, "NO_NODE")) throw this.#gone(isTried);
-        if (hasCode(error, "UNKNOWN")) isTried = true;
+        if (hasCode(error, "NO_NODE") && this.#isTried && (await this.#isProvenDone())) return;
+        if (hasCode(error, "NO_NODE")) {
+          if (this.#claim.mayLive && !this.#isOver) this.#claim.noteDeleted();
+          throw this.#gone();
+        }
+        if (hasCode(error, "UNKNOWN")) this.#isTried = true;
         if (!this.#renewing.isPassing(error)) throw error;
         await backoff.wait(error);
       }
@@ -135,11 +142,11 @@ export class QueueItem implements AsyncDisposable {
     return boundedRelease(this.#renewing.context.runtime, this.release());
   }
 
-  #gone(isTried: boolean): MeridianError {
+  #gone(): MeridianError {
     const why = this.#renewing.context.scope.isClosed ? `${closed().description}: ` : "";
     const message = `${why}${this.path} is no longer held by this client`;
-    if (!isTried)
-      return new MeridianError("SESSION_EXPIRED", `${message}, and will be redelivered`);
+    if (!this.#isTried)
+      return new MeridianError("SESSION_EXPIRED", `${message}, and is redelivered if it exists`);
     return new MeridianError("UNKNOWN", `${message}, and may have been acknowledged`);
   }
 }

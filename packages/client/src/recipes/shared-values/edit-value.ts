@@ -2,10 +2,12 @@ import { hasCode, MeridianError } from "@meridian/wire";
 import { type Layout, layoutOf, parentOf, type Use } from "@meridian/zones";
 import type { Done, NodeValue } from "../../operations/result.ts";
 import type { Pinned } from "../../routing/router.ts";
+import { endingWith } from "../../runtime.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { ensureAbsent, isAbsent, needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { conditionOn, findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
+import type { PathTurns } from "../waiting/path-turns.ts";
 import { mayPass } from "../waiting/retry.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
@@ -19,11 +21,13 @@ const conflictMs = 4;
 type Edit = (text: string) => string | undefined;
 
 /** The node that an update changes, and the row of the table of behaviours that it follows. */
-interface Target {
+export interface Target {
   readonly path: string;
   readonly use: Use;
   /** Whether the node is a set or a map itself, or one of its children. Absent for other nodes. */
   readonly layout?: Layout;
+  /** If given, the update begins when the client's earlier ones of the node have ended. */
+  readonly turns?: PathTurns;
 }
 
 /** An edit of a node. */
@@ -79,11 +83,12 @@ export function editValue(
  */
 export function removePart(
   context: RecipeContext,
-  { path, use }: Target,
+  target: Target,
   options: WaitOptions,
 ): Promise<Done | undefined> {
+  const { path } = target;
   const layout = "spread";
-  return update(context, { path, use, layout }, options, async (attempt) => {
+  return update(context, { ...target, layout }, options, async (attempt) => {
     const { signal } = attempt;
     const { doubt } = attempt;
     const how = { signal, layout } as const;
@@ -108,6 +113,8 @@ async function update(
   const { path, use } = target;
   using limit = new UpdateLimit(context, path, options);
   const { signal } = limit;
+  using turn = target.turns?.take(path);
+  if (turn?.isFirst === false) await endingWith(signal, turn.begun);
   const conflicts = new Backoff(runtime, conflictMs);
   const failures = new Backoff(runtime);
   const attempt: Attempt = { signal, isConfirming: false };

@@ -3,12 +3,12 @@ import { MeridianError } from "@meridian/wire";
 import { layoutOf } from "@meridian/zones";
 import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
-import type { RecipeContext } from "../recipe-context.ts";
+import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { type Update, updateOf, type UpdateOptions } from "./update.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";
-import { editValue, removePart } from "./edit-value.ts";
+import { editValue, removePart, type Target } from "./edit-value.ts";
 import { readPart, readSpread, readWhole } from "./stored-layout.ts";
 
 /** A JSON value. */
@@ -35,11 +35,11 @@ interface PartsFormat {
  * its own child node, so that concurrent writes to different keys do not overwrite each other.
  */
 export class Parts {
-  readonly #context: RecipeContext;
+  readonly #context: WriterContext;
   readonly #path: string;
   readonly #format: PartsFormat;
 
-  constructor(context: RecipeContext, path: string, format: PartsFormat) {
+  constructor(context: WriterContext, path: string, format: PartsFormat) {
     this.#context = context;
     this.#path = path;
     this.#format = format;
@@ -104,14 +104,17 @@ export class Parts {
 
   async #put(key: string, value: JsonValue, options: WaitOptions): Promise<Done | undefined> {
     if (!this.#isSpread) return await this.#edit(key, (parts) => parts.set(key, value), options);
-    const part = { path: this.#childOf(key), use: this.#format.kind, layout: "spread" } as const;
+    const part = { ...this.#targetAt(this.#childOf(key)), layout: "spread" } as const;
     return await editValue(this.#context, { ...part, edit: () => textOf(value) }, options);
   }
 
   async #remove(key: string, options: WaitOptions): Promise<Done | undefined> {
     if (!this.#isSpread) return await this.#edit(key, (parts) => parts.delete(key), options);
-    const part = { path: this.#childOf(key), use: this.#format.kind };
-    return await removePart(this.#context, part, options);
+    return await removePart(this.#context, this.#targetAt(this.#childOf(key)), options);
+  }
+
+  #targetAt(path: string): Target {
+    return { path, use: this.#format.kind, turns: this.#context.writers.edits };
   }
 
   get #isSpread(): boolean {
@@ -136,7 +139,7 @@ export class Parts {
       const next = textOf(this.#format.format(parts));
       return next === text ? undefined : next;
     };
-    const whole = { path: this.#path, use: this.#format.kind, layout: "whole" } as const;
+    const whole = { ...this.#targetAt(this.#path), layout: "whole" } as const;
     return editValue(this.#context, { ...whole, edit, part: this.#memberOf(key) }, options);
   }
 

@@ -2,7 +2,7 @@ import { invalidArgument } from "@meridian/wire";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
-import type { RecipeContext } from "../recipe-context.ts";
+import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
 import type { Update, UpdateOptions, WithReceipt } from "./update.ts";
 import { type JsonValue, Parts } from "./parts.ts";
@@ -15,7 +15,7 @@ export class ReplicatedMap extends Recipe {
   readonly #parts: Parts;
 
   /** Use `Meridian.replicatedMap` instead of calling this constructor. */
-  constructor(context: RecipeContext, path: string) {
+  constructor(context: WriterContext, path: string) {
     super(context, path);
     this.#parts = new Parts(context, path, {
       kind: "map",

@@ -1,7 +1,7 @@
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
-import type { RecipeContext } from "../recipe-context.ts";
+import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
 import type { Update, UpdateOptions, WithReceipt } from "./update.ts";
 import { type JsonValue, Parts, textOf } from "./parts.ts";
@@ -16,7 +16,7 @@ export class ReplicatedSet extends Recipe {
   readonly #parts: Parts;
 
   /** Use `Meridian.replicatedSet` instead of calling this constructor. */
-  constructor(context: RecipeContext, path: string) {
+  constructor(context: WriterContext, path: string) {
     super(context, path);
     this.#parts = new Parts(context, path, {
       kind: "set",

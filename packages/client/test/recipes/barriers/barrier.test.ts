@@ -6,7 +6,6 @@ import {
   breakStreams,
   clientOf,
   expireOwner,
-  hears,
   recipeScene,
 } from "../../fakes/recipe-scene.ts";
 import { codeOf, isGlobal } from "../../fakes/scene.ts";
@@ -178,7 +177,6 @@ test("a client that loses its session has left, and a waiter arrives again", asy
   });
   await fleet.runtime.run(1_000);
   expect(isIn).toBe(false);
-  await fleet.runtime.until(hears(scene));
   const [visit, other] = await fleet.runtime.until(Promise.all([second, first]));
   const leaving = visit.leave();
   await fleet.runtime.run(300);

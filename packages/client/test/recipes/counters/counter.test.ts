@@ -168,11 +168,11 @@ test("the marks of a counter tell what became of a write, as long as they can", 
     state = state.after(n, n.toString(16).padStart(16, "0"), 1, n);
   }
   const first = "0".repeat(16);
-  expect(CounterState.decode("/n", state.encode()).fateOf(first, 1, -1)).toBe(0);
-  expect(state.fateOf("f".repeat(16), 1, 5)).toBe("not done");
+  expect(CounterState.decode("/n", state.encode()).versionOf(first, 1)).toBe(0);
+  expect([state.versionOf("f".repeat(16), 1), state.wouldShow(6)]).toEqual([undefined, true]);
   state = state.after(64, "e".repeat(16), 1, 64);
-  expect(state.fateOf(first, 1, 0)).toBeUndefined();
-  expect(state.fateOf(first, 1, 1)).toBe("not done");
+  expect([state.versionOf(first, 1), state.wouldShow(0)]).toEqual([undefined, false]);
+  expect([state.wouldShow(1), new CounterState(7).wouldShow(1)]).toEqual([true, false]);
 });
 
 test("in an eventual zone every region counts for itself, and sees the sum", async () => {

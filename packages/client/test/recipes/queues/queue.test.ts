@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Meridian } from "../../../src/client.ts";
 import type { QueueItem } from "../../../src/recipes/queues/queue-item.ts";
-import { below, clientOf, expireOwner, recipeScene } from "../../fakes/recipe-scene.ts";
+import { below, clientOf, loseAnswer, expireOwner, recipeScene } from "../../fakes/recipe-scene.ts";
 import { codeOf, isGlobal } from "../../fakes/scene.ts";
 
 type Scene = Awaited<ReturnType<typeof recipeScene>>;
@@ -350,21 +350,6 @@ test("there are no queues in eventual zones", async () => {
   const scene = await recipeScene(1);
   expect(() => clientOf(scene, 0).queue("/shared/q")).toThrow("UNSUPPORTED");
 });
-
-/**
- * Applies the next write of the given kind, and drops its response for as long as the client waits.
- */
-function loseAnswer({ fleet }: Scene, kind: "create" | "multi"): void {
-  let isDone = false;
-  for (const server of fleet.select(isGlobal)) {
-    server.script = (request) => {
-      if (request[kind] === undefined || isDone) return undefined;
-      isDone = true;
-      fleet.cluster("global").apply(server.lastSession, request.sequence, request);
-      return "drop";
-    };
-  }
-}
 
 test("an acknowledgement of which no answer came is found to be done", async () => {
   const scene = await recipeScene(1);
