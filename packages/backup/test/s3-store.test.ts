@@ -313,6 +313,28 @@ test("a listing ends where the store says so, and never silently before", async 
   await expect(store.list()).rejects.toThrow("without a continuation token");
 });
 
+test("a listing that is cut off is asked for again", async () => {
+  const head = "<ListBucketResult><Name>copies</Name><IsTruncated>false</IsTruncated>";
+  const rest = "<Contents><Key>a</Key></Contents></ListBucketResult>";
+  await s3(
+    (response) => void response.end(head),
+    (response) => void response.end(head + rest),
+  );
+  withKeys();
+  expect(await (await openStore("s3://copies")).list()).toEqual(["a"]);
+});
+
+test.for(["a//b", "a/../b"])("a write to %s counts only if it is listed there", async (folder) => {
+  const listing = (keys: string): Answer => {
+    return (response) => void response.end(`<ListBucketResult><Name/>${keys}</ListBucketResult>`);
+  };
+  await s3(ok, listing(""), ok, listing(`<Contents><Key>${folder}/x</Key></Contents>`));
+  withKeys();
+  const store = await openStore(`s3://copies/${folder}`);
+  await expect(store.write("x", content)).rejects.toThrow("does not list what it has stored");
+  await store.write("x", content);
+});
+
 test("a web page is not taken for an empty listing", async () => {
   await s3((response) => void response.end("<html><body>Welcome</body></html>"));
   withKeys();

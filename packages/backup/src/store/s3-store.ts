@@ -53,6 +53,8 @@ export class S3Store implements BackupStore {
   /** The clients with which a request has succeeded. */
   readonly #proven = new WeakSet<S3Client>();
   #hasAnswered = false;
+  /** Some stores normalize the key of a write, but not the prefix of a listing. */
+  #isFolderInDoubt: boolean;
 
   /** Creates a store under `folder`, or at the root of the bucket if `folder` is "". */
   constructor(bucket: string, folder: string, options: StoreOptions) {
@@ -60,6 +62,7 @@ export class S3Store implements BackupStore {
     this.#bucket = bucket;
     this.#folder = folder === "" ? "" : `${folder}/`;
     this.#options = options;
+    this.#isFolderInDoubt = /(?:^|\/)\.{0,2}\//.test(this.#folder);
   }
 
   async write(name: string, content: Buffer, onAbandoned?: () => void): Promise<void> {
@@ -72,6 +75,14 @@ export class S3Store implements BackupStore {
         throw error;
       }),
     );
+    if (this.#isFolderInDoubt) await this.#proveFolder(name);
+  }
+
+  async #proveFolder(name: string): Promise<void> {
+    this.#isFolderInDoubt = !(await this.list()).includes(name);
+    if (!this.#isFolderInDoubt) return;
+    const why = 'does not list what it has stored: name the folder without "//", "." and ".."';
+    throw new OperatorError("IO", `${this.location} ${why}`);
   }
 
   /** A store confirms a write with an ETag and no content. A proxy's login page has it reversed. */
