@@ -102,19 +102,32 @@ export function removePart(
   });
 }
 
-/** Repeats the attempts of an update until one succeeds, or its time is over. */
+/** Makes one attempt of an update. */
+type Run = (attempt: Attempt, isContended: boolean) => Promise<Done | undefined>;
+
+/** Makes an update when its turn has come. The wait counts towards its time. */
 async function update(
   context: RecipeContext,
   target: Target,
   options: WaitOptions,
-  run: (attempt: Attempt, isContended: boolean) => Promise<Done | undefined>,
+  run: Run,
+): Promise<Done | undefined> {
+  using limit = new UpdateLimit(context, target.path, options);
+  using turn = target.turns?.take(target.path);
+  if (turn?.isFirst === false) await endingWith(limit.signal, turn.begun);
+  return await repeat(context, target, limit, run);
+}
+
+/** Repeats the attempts of an update until one succeeds, or its time is over. */
+async function repeat(
+  context: RecipeContext,
+  target: Target,
+  limit: UpdateLimit,
+  run: Run,
 ): Promise<Done | undefined> {
   const { runtime } = context;
   const { path, use } = target;
-  using limit = new UpdateLimit(context, path, options);
   const { signal } = limit;
-  using turn = target.turns?.take(path);
-  if (turn?.isFirst === false) await endingWith(signal, turn.begun);
   const conflicts = new Backoff(runtime, conflictMs);
   const failures = new Backoff(runtime);
   const attempt: Attempt = { signal, isConfirming: false };
