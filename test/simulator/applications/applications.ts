@@ -29,7 +29,7 @@ export const applications: Scenario = {
     stoppedWrites: 0.1,
     joins: 0.95,
     fields: 0.95,
-    doubts: 0.1,
+    doubts: 0.05,
     acks: 0.95,
     fullQuotas: 0.7,
     deletedNodes: 0.9,

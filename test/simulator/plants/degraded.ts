@@ -140,8 +140,8 @@ const bugs: readonly Omit<Plant, "scenario" | "seedsMax">[] = [
     name: "delay-ignored",
     what: "a delay queue delivers an item before it is due",
     file: `${recipes}/queues/queue.ts`,
-    find: "(await this.#clock.nowMs(signal)) + delayMs",
-    replace: "(await this.#clock.nowMs(signal))",
+    find: "this.nowMs(signal))) + delayMs",
+    replace: "this.nowMs(signal)))",
   },
   {
     name: "member-after-failed-join",

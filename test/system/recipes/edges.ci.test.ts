@@ -93,6 +93,31 @@ test("an instance has neither refused nor reused metadata", async () => {
   expect(stored).toMatchObject({ health: "down", metadata: { build: "1" } });
 });
 
+test("an instance reports a failure at a full quota", async () => {
+  const discovery = client.discovery(fresh());
+  await using own = await discovery.register({ service: "web", address: "a", port: 1 });
+  await cluster.run(["quota", "set", discovery.path, "--bytes", "1"]);
+  await own.report("degraded");
+  expect((await client.get(own.path, strict)).text).toContain("degraded");
+});
+
+test("what was released without permission is deleted once that returns", async () => {
+  const path = fresh();
+  const member = await client.membership(`${path}/team`).join({ name: "a" });
+  const lock = await client.lock(`${path}/lock`).acquire();
+  await cluster.run(["access", "grant", "anyone", "/meridian", "--verbs", "all"]);
+  try {
+    if (!lock.lost.aborted) await once(lock.lost, "abort");
+    await lock.release();
+    expect(lock.releaseError).toMatchObject({ code: "PERMISSION_DENIED" });
+  } finally {
+    await cluster.run(["delete", "/meridian/access"]);
+  }
+  await (await client.lock(`${path}/lock`).acquire({ deadlineMs: 20_000 })).release();
+  await member.setData("back");
+  await member.leave();
+});
+
 test("a visit does not wait for the arrivals of a barrier that was made again", async () => {
   const barrier = client.doubleBarrier(fresh(), 2);
   const visits = await Promise.all([barrier.enter(), barrier.enter()]);

@@ -3,6 +3,8 @@ import { textOf, withoutMark } from "../../operations/text.ts";
 /** The health of an instance. */
 export type Health = "up" | "degraded" | "down";
 
+const healthLengthMax = "degraded".length;
+
 /** An instance of a service. */
 export interface ServiceInstance {
   readonly service: string;
@@ -35,7 +37,9 @@ export type PickStrategy =
 /** Encodes an instance as the text of its node. */
 export function encodeInstance(instance: ServiceInstance): string {
   const { address, port, region, zone, health, metadata } = instance;
-  return JSON.stringify({ address, port, region, zone, health, metadata });
+  // Every health takes the same room, so that no quota refuses the report of a failure.
+  const padding = " ".repeat(Math.max(0, healthLengthMax - health.length));
+  return JSON.stringify({ address, port, region, zone, health, metadata }) + padding;
 }
 
 /**

@@ -47,6 +47,8 @@ export class Contender {
   readonly #isMissing = new WeakSet<HeldNode>();
   /** What precedes the number in this contender's next name. */
   #ending = "-";
+  /** Whether the contender has had a place, and so waits through an outage. */
+  #hasWaited = false;
   /** The list that was asked for together with the latest create. */
   #early: Promise<ChildList | undefined> | undefined;
 
@@ -80,6 +82,7 @@ export class Contender {
   async #contend(data: string | Uint8Array, signal: AbortSignal): Promise<HeldNode> {
     for (;;) {
       const own = await this.#enterAndList(data, signal);
+      this.#hasWaited = true;
       try {
         await this.#waitForTurn(own, signal);
         // After a jump in the client's clock, read again so that the response confirms the session.
@@ -134,7 +137,7 @@ export class Contender {
   ): Promise<HeldNode> {
     // A region that is cut off never takes this znode. Its refusal would end the wait early.
     const policy = this.#context.router.policyOf(this.#queue);
-    const atHomeOnly = behaviourOf(this.#use, policy, true).kind === "waits";
+    const atHomeOnly = this.#hasWaited || behaviourOf(this.#use, policy, true).kind === "waits";
     const options = { ephemeral: true, sequential: true, parents: true, signal, atHomeOnly };
     // Use a new name for each attempt, because a node from an expired session may still appear.
     for (let mark = firstMark; ; mark = this.#newMark()) {

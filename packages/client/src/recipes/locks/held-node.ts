@@ -192,24 +192,24 @@ export class HeldNode {
     // the path now belongs to another client, and none is sent in a later session.
     let isSure = !this.#isLeft;
     this.#letGo();
-    while (!this.#isDeleted && this.mayLive) {
+    // A holder that may not watch its node has lost the claim, but the node is still there.
+    const isDenied = hasCode(this.lost.reason, ...denials);
+    const mayExist = (): boolean => (isDenied ? this.#hasSession : this.mayLive);
+    while (!this.#isDeleted && mayExist()) {
       try {
-        const how = { created: this.created, signal: this.lost };
+        const how = { created: this.created, signal: isDenied ? undefined : this.lost };
         if (isSure || (await this.isThere())) await this.#client.delete(this.path, how);
         this.leave();
       } catch (error) {
         isSure = false;
         if (hasCode(error, "NO_NODE")) this.leave();
-        else if (hasCode(error, "SESSION_EXPIRED") || !this.mayLive) break;
+        else if (hasCode(error, "SESSION_EXPIRED") || !mayExist()) break;
         else if (mayPass(error)) await pause(this.#context.runtime, retryMs);
         else throw error;
       }
     }
     this.#unlisten();
-    if (this.#isDeleted) return "deleted";
-    // A holder that may not watch its node has lost the claim, but the node is still there.
-    if (this.#hasSession && hasCode(this.lost.reason, ...denials)) throw this.lost.reason;
-    return "left to its session";
+    return this.#isDeleted ? "deleted" : "left to its session";
   }
 
   /**

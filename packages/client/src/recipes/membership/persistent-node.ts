@@ -244,16 +244,19 @@ export class PersistentNode implements AsyncDisposable {
       try {
         const held = await this.#hold(signal);
         await this.#store(held, signal);
-        backoff.reset();
         await this.#untilGone(held);
+        backoff.reset();
       } catch (error) {
         if (signal.aborted) break;
-        if (this.#rouse.signal.aborted) continue;
+        if (this.#rouse.signal.aborted) {
+          backoff.reset();
+          continue;
+        }
         if (!this.#isPassing(error) && !this.#outlasts(error as Error)) {
           this.#fail(error as Error);
           break;
         }
-        await backoff.wait(error, signal).catch(() => undefined);
+        await backoff.wait(error, this.#wake()).catch(() => undefined);
       }
     }
     await this.#letGo();
@@ -267,14 +270,14 @@ export class PersistentNode implements AsyncDisposable {
 
   /**
    * Whether a node that has existed goes on after a refusal. New data is then withdrawn, and the
-   * former data waits for room in a quota.
+   * former data waits for room in a quota, or for its permission to return.
    */
   #outlasts(refusal: Error): boolean {
     const accepted = this.#accepted;
     if (accepted === undefined) return false;
-    const { data = accepted, generation = 0 } = this.#tried ?? {};
+    const { data = this.#data, generation = this.#generation } = this.#tried ?? {};
     this.#tried = undefined;
-    if (data === accepted) return hasCode(refusal, "QUOTA_EXCEEDED");
+    if (data === accepted) return hasCode(refusal, "QUOTA_EXCEEDED", "PERMISSION_DENIED");
     for (const { reject } of this.#takeWaiters(generation)) reject(refusal);
     if (generation === this.#generation) this.#data = accepted;
     return true;

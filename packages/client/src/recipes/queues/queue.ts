@@ -118,9 +118,9 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     using limit = new WaitLimit(runtime, this.path, options);
     const { signal } = limit;
     setMaxListeners(0, signal); // Each claim in progress adds a listener.
-    const { items } = await this.#untilDone(signal, () => this.#grab(max, signal));
+    const { items } = await this.untilDone(signal, () => this.#grab(max, signal));
     if (items.length > 0) return items;
-    return await this.#untilDone(signal, () => this.#takeInLine(max, signal));
+    return await this.untilDone(signal, () => this.#takeInLine(max, signal));
   }
 
   /** Takes an item if one is available now. */
@@ -130,7 +130,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, this.path, { signal: given, deadlineMs });
     const { signal } = limit;
-    const { items } = await this.#untilDone(signal, () => this.#grab(1, signal));
+    const { items } = await this.untilDone(signal, () => this.#grab(1, signal));
     return items[0];
   }
 
@@ -233,7 +233,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
   }
 
   /** Retries an idempotent step until it succeeds. */
-  #untilDone<T>(signal: AbortSignal, step: () => Promise<T>): Promise<T> {
+  protected untilDone<T>(signal: AbortSignal, step: () => Promise<T>): Promise<T> {
     const { renewing } = this;
     return untilDone(renewing.context, signal, step, (error) => renewing.isPassing(error));
   }
@@ -303,7 +303,7 @@ export class DelayQueue extends ItemQueue {
       throw invalidArgument(rule, dueAtMs ?? delayMs);
     }
     await this.add(data, options, async (signal) => {
-      const dueMs = dueAtMs ?? (await this.#clock.nowMs(signal)) + delayMs;
+      const dueMs = dueAtMs ?? (await this.untilDone(signal, () => this.nowMs(signal))) + delayMs;
       return `item-${String(Math.ceil(dueMs)).padStart(dueDigits, "0")}-`;
     });
   }
