@@ -244,8 +244,8 @@ export class Meridian extends ClientOperations {
 
   protected override async release(): Promise<readonly UnreleasedSession[]> {
     const { renewing, sharedChannels } = this.#parts;
-    this.#recipes.writers.close();
-    return (await sharedChannels.leave(Promise.all([super.release(), renewing.close()]))).flat();
+    const ends = [super.release(), renewing.close(this.#recipes.writers.records)];
+    return (await sharedChannels.leave(Promise.all(ends))).flat();
   }
 }
 

@@ -8,6 +8,9 @@ import { mayPass } from "./waiting/retry.ts";
 /** The shortest session timeout that servers grant by default. */
 const timeoutMsMin = 2_000;
 
+/** How long a closing client tries to delete its litter. */
+const sweepMs = 2_000;
+
 /** A client that only recipes use. */
 export interface OwnClient {
   readonly context: RecipeContext;
@@ -76,12 +79,25 @@ export class RenewingClient implements RenewingSessions {
     );
   }
 
-  /** Ends all sessions. Returns those that may still own nodes. */
-  async close(): Promise<readonly UnreleasedSession[]> {
+  /**
+   * Ends all sessions, and deletes the `litter`: znodes that would otherwise stay until they expire.
+   * Returns the sessions that may still own nodes.
+   */
+  async close(litter: readonly string[] = []): Promise<readonly UnreleasedSession[]> {
     this.#isClosed = true;
+    const swept = litter.length === 0 ? undefined : this.#sweep(litter);
     const shorter = [...this.#shorter.values()].map((client) => client.close());
     await this.#made?.close();
     const report = await this.#made?.context.scope.closed;
+    await swept;
     return [...(report?.unreleased ?? []), ...(await Promise.all(shorter)).flat()];
+  }
+
+  /** The deletions have a client of their own, since this one must stop all its work at once. */
+  async #sweep(litter: readonly string[]): Promise<void> {
+    const last = this.#make(this.#timeoutMs);
+    const { client } = last.context;
+    await Promise.allSettled(litter.map((path) => client.delete(path, { deadlineMs: sweepMs })));
+    await last.close();
   }
 }

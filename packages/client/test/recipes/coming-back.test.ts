@@ -90,3 +90,17 @@ test("an unsent write that came before a release is not made after the lock is l
   void held.release();
   expect(await fleet.runtime.until(write)).toBe("SESSION_EXPIRED");
 });
+
+test("a producer that is closed without a session leaves no record", async () => {
+  const scene = await recipeScene(2);
+  const { fleet, path } = scene;
+  const [producer, other] = [clientOf(scene, 0), clientOf(scene, 1)];
+  await fleet.runtime.until(producer.queue(path).offer("job"));
+  for (const server of fleet.select(isGlobal)) server.isSilent = true;
+  await fleet.runtime.run(60_000);
+  for (const server of fleet.select(isGlobal)) server.isSilent = false;
+  await fleet.runtime.run(30_000);
+  await fleet.runtime.until(producer.close());
+  const records = other.children(`${path}/writers`, { consistency: "strict" });
+  expect((await fleet.runtime.until(records)).names).toEqual([]);
+});

@@ -81,8 +81,13 @@ export class ExactlyOnceWriter {
     });
   }
 
+  /** The path of the record, or "" if there is none. */
+  get record(): string {
+    return this.#record;
+  }
+
   /** Deletes the record in the background. If that fails, the record expires. */
-  close(): void {
+  dropRecord(): void {
     if (this.#record !== "") this.#renewing.context.client.delete(this.#record).catch(() => {});
     this.#forget();
   }
@@ -224,7 +229,7 @@ export class ExactlyOnceWriter {
   /** Abandons a write. It may still be applied later, so the next write uses a new record. */
   #giveUp(isUnknown: boolean, error: unknown): unknown {
     if (!isUnknown) return error;
-    this.close();
+    this.dropRecord();
     return hasCode(error, "UNKNOWN") ? error : unknownFate("its record cannot be read", error);
   }
 

@@ -15,7 +15,7 @@ const writerBytes = 8;
 /** A writer that can be dropped while it is unused. */
 interface Entry {
   readonly isIdle: boolean;
-  close?(): void;
+  dropRecord?(): void;
 }
 
 /**
@@ -46,9 +46,9 @@ export class SharedWriters {
     return remembered(this.#writers, folder, () => new ExactlyOnceWriter(this.#renewing, folder));
   }
 
-  /** Deletes the writers' records. Call it just before their sessions are closed. */
-  close(): void {
-    for (const writer of this.#writers.values()) writer.close();
+  /** The paths of the writers' records. */
+  get records(): readonly string[] {
+    return [...this.#writers.values()].map(({ record }) => record).filter((path) => path !== "");
   }
 
   #ownMark(): string {
@@ -64,7 +64,8 @@ function remembered<T extends Entry>(entries: Map<string, T>, key: string, make:
   const known = entries.get(key);
   if (known !== undefined) return known;
   if (entries.size >= writersMax) {
-    for (const [each, entry] of entries) if (entry.isIdle && entries.delete(each)) entry.close?.();
+    for (const [each, entry] of entries)
+      if (entry.isIdle && entries.delete(each)) entry.dropRecord?.();
   }
   const entry = make();
   entries.set(key, entry);
