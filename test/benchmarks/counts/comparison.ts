@@ -1,5 +1,5 @@
 import { growthOf, isOverBudget } from "../baseline/budget.ts";
-import { type Counter, counters, exactCounters, poolBytes } from "./counter.ts";
+import { type Counter, counters, type Counts, exactCounters, poolBytes } from "./counter.ts";
 import type { Measured } from "./worker.ts";
 
 /** One in a hundred operations: a heartbeat may fall just inside a count, or just outside. */
@@ -7,6 +7,12 @@ const resolution = 0.01;
 /** Memory is allocated in chunks, so a total can vary this much with where the last one began. */
 const pieceBytes = 2 * poolBytes;
 const memory = new Set<Counter>(["heapBytes", "bufferBytes"]);
+
+/** Work that the baseline leaves undone, by workload. Empty this when the baseline moves. */
+const owedByBaseline: Readonly<Record<string, Partial<Counts>>> = {
+  // The SDK copies the caller's value of 256 bytes, so that the caller may reuse its buffer.
+  "write by promises": { bufferBytes: 256 },
+};
 
 /** What a comparison needs of a measurement. */
 export interface Summary extends Omit<Measured, "calls"> {
@@ -27,14 +33,21 @@ export function summaryOf({ calls, ...totals }: Measured): Summary {
 /** Returns one line for each count that is over budget. Both lists have the same workloads. */
 export function grown(was: readonly Summary[], is: readonly Summary[]): readonly string[] {
   return is.flatMap((one) => {
-    const former = was.find(({ name }) => name === one.name);
-    if (former === undefined) throw new Error(`"${one.name}" has no counts to compare with`);
+    const found = was.find(({ name }) => name === one.name);
+    if (found === undefined) throw new Error(`"${one.name}" has no counts to compare with`);
+    const former = withOwed(found);
     return overBudget(former, one).map((counter) => {
       const growth = growthOf(former.counts[counter], one.counts[counter]);
       const where = counter === "calls" ? whereGrown(former, one) : "";
       return `${one.name}: ${counter} ${growth}${where}`;
     });
   });
+}
+
+function withOwed(summary: Summary): Summary {
+  const owed = owedByBaseline[summary.name] ?? {};
+  const sums = counters.map((counter) => [counter, summary.counts[counter] + (owed[counter] ?? 0)]);
+  return { ...summary, counts: Object.fromEntries(sums) as Counts };
 }
 
 /** Lists the counters of one workload that are over budget. Exact counters have none. */
