@@ -136,7 +136,7 @@ function textOf({ text }: Source, start: number, end: number): string {
 
 /** Breaks a long type before the alternatives of a union, or after a comma. */
 function wrapped(text: string): string {
-  const line = new RegExp(`(.{1,${columnsMax}})(?:$|(?<=,) | (?=\\| [{"]))`, "g");
+  const line = new RegExp(`(.{1,${columnsMax}})(?:$|(?<=,) | (?=\\| [({"]))`, "g");
   return text.replaceAll(line, "$1\n  ").trim();
 }
 

@@ -115,6 +115,7 @@ export type {
   CreateTraits,
   DeleteOptions,
   MultiOperation,
+  NodeCondition,
   ReadOptions,
   SessionEvent,
   SiblingOptions,
@@ -128,6 +129,7 @@ export type { Settle } from "./connection/pending-request.ts";
 export type { SubtreeChange } from "./recipes/subtree/subtree-mirror.ts";
 export type { CachedNode } from "./recipes/subtree/subtree-table.ts";
 export type { Position } from "./causality/position.ts";
+export type { Creation } from "./operations/creation.ts";
 export { RawReader } from "./operations/raw-reader.ts";
 export { RawSession } from "./operations/raw-session.ts";
 export type { Receipt, ServedBy, SettledState, Stat } from "./operations/receipt.ts";
