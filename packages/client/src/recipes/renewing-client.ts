@@ -8,8 +8,8 @@ import { mayPass } from "./waiting/retry.ts";
 /** The shortest session timeout that servers grant by default. */
 const timeoutMsMin = 2_000;
 
-/** How long a closing client tries to delete its litter. */
-const sweepMs = 2_000;
+/** How long a closing client tries to delete its litter: as long as it waits in an outage. */
+const sweepMs = 1_000;
 
 /** A client that only recipes use. */
 export interface OwnClient {
@@ -80,7 +80,7 @@ export class RenewingClient implements RenewingSessions {
   }
 
   /**
-   * Ends all sessions, and deletes the `litter`: znodes that would otherwise stay until they expire.
+   * Ends all sessions, and deletes the `litter`: znodes that would stay until they expire.
    * Returns the sessions that may still own nodes.
    */
   async close(litter: readonly string[] = []): Promise<readonly UnreleasedSession[]> {
